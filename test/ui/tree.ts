@@ -56,13 +56,17 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
     beforeAll(async () => {
       ({ workbench, kazoo } = scene());
       tree = workbench.sideBar;
-      await createData(kazoo);
       await workbench.closeEditors();
       await workbench.updateSettings(TOOLTIPS);
       await workbench.page.setViewportSize({ width: 1280, height: 1400 });
       await workbench.openContainer();
       await tree.collapseAll();
       await workbench.inlineAction(workbench.row('Local'), 'Disconnect');
+      // Only rows in sight exist, and those of earlier tests would push ours out of it.
+      for (const name of await kazoo.children('/')) {
+        if (name !== 'zookeeper') await kazoo.delete(`/${name}`, { recursive: true });
+      }
+      await createData(kazoo);
       return () => workbench.updateSettings({ 'workbench.hover.delay': undefined });
     });
 
