@@ -1,6 +1,7 @@
 import * as assert from 'node:assert/strict';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { connect, definePresets, disconnect } from './support/connections';
 import { answering } from './support/dialogs';
@@ -106,6 +107,7 @@ describe('plans', () => {
     let batches = 0;
     await until('what was measured is in the plan', async () => {
       await zookeeper.kazoo.createMany(`/load/${++batches}-`, 10);
+      await sleep(200); // some 40 writes a second
       // Enter, once the list of measured values is there.
       await vscode.commands.executeCommand('workbench.action.acceptSelectedQuickOpenItem');
       return document.getText().includes('"measured"');

@@ -244,9 +244,9 @@ describe('expiry', () => {
         () => false,
       ),
     );
-    proxy.stop();
     // The same address, another server, with fewer transactions than the client has seen.
     const second = await startStandalone();
+    await lost(watched, () => proxy.stop());
     const pipe = createServer((socket) => {
       const onward = connect(second.port, second.host);
       socket.pipe(onward).pipe(socket);

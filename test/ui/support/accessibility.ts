@@ -11,6 +11,8 @@ declare const axe: {
   run(options: { readonly runOnly?: readonly string[] }): Promise<{ violations: Violation[] }>;
 };
 
+const AXE = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
+
 /** The rules of axe-core that a theme can break: only colours differ between themes. */
 export const COLOUR_RULES = ['color-contrast', 'link-in-text-block'];
 
@@ -22,11 +24,9 @@ export async function accessibilityProblems(
   const body = await workbench.webview().locator('body').elementHandle();
   const frame = await body.ownerFrame();
   if (!frame) throw new Error('no webview is visible');
-  const source = await readFile(
-    createRequire(import.meta.url).resolve('axe-core/axe.min.js'),
-    'utf8',
-  );
-  await frame.evaluate(source);
+  if (await frame.evaluate(() => typeof axe === 'undefined')) {
+    await frame.evaluate(await readFile(AXE, 'utf8'));
+  }
   const violations = await frame.evaluate(
     async (options) => (await axe.run(options)).violations,
     rules ? { runOnly: rules } : {},
