@@ -27,6 +27,7 @@ describe('installed from its package, on the oldest supported VS Code', () => {
       settings: {
         'zookeeperWorkbench.values.decoders': [{ pattern: '/coded/**', chain: ['base64'] }],
       },
+      painted: false,
       viewport: { width: 1400, height: 900 },
       // As the first tests want it; they leave *Local* connected, in English.
       connections: () => [],

@@ -81,6 +81,7 @@ describe('rings', () => {
       },
       // The editor may suggest words of the text; Enter would then take one instead of a new line.
       settings: { 'editor.acceptSuggestionOnEnter': 'off' },
+      painted: false,
       viewport: { width: 1400, height: 1000 },
     });
     ({ workbench } = scene);

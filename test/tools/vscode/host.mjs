@@ -9,12 +9,11 @@
  */
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { chromium } from 'playwright-core';
 import { parseArguments } from './arguments.mjs';
-import { CHROMIUM_FLAGS, ensureChromium } from './chromium.mjs';
 import { printConsole } from './console.mjs';
 import { OUTPUT, startWorkbench } from './server.mjs';
 import { hostName } from './versions.mjs';
+import { openWindow, PAINTED } from './window.mjs';
 
 const LIMIT_MS = Number(process.env['ZKW_HOST_TIMEOUT_MS'] || 300_000);
 
@@ -26,8 +25,7 @@ export async function runHost(argv) {
   const args = parseArguments(argv);
   if (!args.extensionTestsPath) throw new Error('--extensionTestsPath=<module> is missing.');
   const version = hostName(process.env['ZKW_VSCODE']);
-  const executablePath = await ensureChromium();
-  const [server, browser] = await Promise.all([
+  const [server, window] = await Promise.all([
     startWorkbench({
       version,
       extensionPath: args.extensionPath.map((path) => resolve(path)),
@@ -36,13 +34,12 @@ export async function runHost(argv) {
       settings: await userSettings(args.userDataDir),
       trusted: args.trusted && process.env['ZKW_UNTRUSTED'] !== '1',
     }),
-    chromium.launch({ executablePath, args: CHROMIUM_FLAGS }),
+    openWindow({ painted: false }),
   ]);
   try {
-    const page = await browser.newPage();
-    return await testResult(page, server);
+    return await testResult(window.page, server);
   } finally {
-    await Promise.allSettled([browser.close(), server.stop()]);
+    await Promise.allSettled([window.close(), server.stop()]);
   }
 }
 
@@ -66,7 +63,7 @@ async function testResult(page, server) {
   const timer = setTimeout(() => {
     const shot = join(OUTPUT, 'host-timeout.png');
     const what = `The tests gave no result within ${LIMIT_MS / 1000} s (what it looked like: ${shot})`;
-    void page.screenshot({ path: shot, timeout: 5000 }).then(
+    void page.screenshot({ path: shot, style: PAINTED, timeout: 5000 }).then(
       () => fail(what),
       () => fail(what),
     );

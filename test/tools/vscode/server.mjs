@@ -118,6 +118,7 @@ function flags(dataDir, { port = 0, trusted = true }) {
   list.push('--connection-token-file', join(dataDir, TOKEN_FILE));
   list.push('--accept-server-license-terms', '--disable-telemetry', '--force-disable-user-env');
   list.push('--server-data-dir', dataDir, '--extensions-dir', join(dataDir, 'extensions'));
+  list.push('--disable-websocket-compression'); // both ends are on this machine
   if (trusted) list.push('--disable-workspace-trust');
   return list;
 }

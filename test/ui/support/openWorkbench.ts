@@ -2,10 +2,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { chromium } from 'playwright-core';
-import { CHROMIUM_FLAGS, ensureChromium } from '../../tools/vscode/chromium.mjs';
 import { startWorkbench } from '../../tools/vscode/server.mjs';
 import { hostName } from '../../tools/vscode/versions.mjs';
+import { openWindow } from '../../tools/vscode/window.mjs';
 import { makeWorkspace } from '../../tools/vscode/workspace.mjs';
 import { containerTitle } from './container';
 import { registerRowByPath } from './pane';
@@ -13,16 +12,6 @@ import { THEMES, type ThemeName } from './themes';
 import { Workbench } from './workbench';
 
 const PROJECT = fileURLToPath(new URL('../../../', import.meta.url));
-
-/**
- * Runs in every frame. Scrollbars that fade, and the like, take half a processor where there is no
- * graphics card, and Playwright waits for what moves.
- */
-const STILL = `(() => {
-  const sheet = new CSSStyleSheet();
-  sheet.replaceSync('* { transition: none !important; animation: none !important }');
-  document.adoptedStyleSheets.push(sheet);
-})()`;
 
 export interface OpenOptions {
   /** What `ZKW_VSCODE` says, else newest. */
@@ -40,6 +29,8 @@ export interface OpenOptions {
   readonly env?: Readonly<Record<string, string>>;
   readonly viewport?: { readonly width: number; readonly height: number };
   readonly deviceScaleFactor?: number;
+  /** False makes pixels for {@link Workbench.screenshot} alone. */
+  readonly painted?: boolean;
   /** What extensions speak, such as `zh-cn`. VS Code itself would need its language pack. */
   readonly language?: string;
 }
@@ -70,18 +61,16 @@ export async function openWorkbench(options: OpenOptions = {}): Promise<Workbenc
       env: options.env ?? {},
     });
     endings.push(server.stop);
-    const executablePath = await ensureChromium();
     await registerRowByPath();
-    const browser = await chromium.launch({ executablePath, args: CHROMIUM_FLAGS });
-    endings.push(() => browser.close());
-    const page = await browser.newPage({
+    const { page, close: closeWindow } = await openWindow({
+      painted: options.painted ?? true,
       viewport: options.viewport ?? { width: 1280, height: 800 },
       deviceScaleFactor: options.deviceScaleFactor ?? 1,
       permissions: ['clipboard-read', 'clipboard-write'],
     });
+    endings.push(closeWindow);
     // The icon of the extension is there long before its host is, on a busy machine by 20 s.
     page.setDefaultTimeout(30_000);
-    await page.addInitScript(STILL);
     const language = JSON.stringify(options.language);
     if (language) await page.addInitScript(`globalThis._VSCODE_NLS_LANGUAGE = ${language}`);
     const workbench = new Workbench({

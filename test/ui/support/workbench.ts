@@ -2,6 +2,7 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { FrameLocator, Locator, Page } from 'playwright-core';
 import { OUTPUT } from '../../tools/vscode/server.mjs';
+import { PAINTED } from '../../tools/vscode/window.mjs';
 import { again } from './again';
 import { chooseInPalette, runCommand } from './commands';
 import { contextMenu, inlineAction, menuLabels } from './menus';
@@ -209,7 +210,7 @@ export class Workbench {
     const size = this.page.viewportSize();
     if (size) await this.page.mouse.move(size.width / 2, size.height - 2);
     await this.page.waitForTimeout(300);
-    await this.page.screenshot({ path });
+    await this.page.screenshot({ path, style: PAINTED });
     return path;
   }
 
