@@ -9,45 +9,29 @@ import { PROJECT } from './suites.mjs';
 /** @typedef {import('./suites.mjs').Result} Result */
 /** @typedef {{ suite: Suite, result: Result, seconds: number }} Outcome */
 
+/** Each suite waits now and then, which is time for another one. More would make tests late. */
+const LANES = 2;
+
 /**
- * Runs suites that compute beside those that wait, of each kind one after the other. Who waits for a
- * timer or a window is not to be late because of a compiler, so computing has the lower priority.
+ * Runs each suite as soon as a lane is free. Who waits for a timer or a window is not to be late
+ * because of a compiler, so suites that only compute have the lower priority.
  * @param {readonly Suite[]} suites
  * @param {readonly string[]} files
  * @returns {Promise<Outcome[]>} in the order of the suites
  */
 export async function runSuites(suites, files) {
   const ready = prepare(suites.map(({ needs }) => needs));
-  const run = async (/** @type {Suite} */ suite, /** @type {'shown' | 'kept'} */ output) => {
-    await ready(suite.needs);
-    return runSuite(suite, files, output);
+  const queue = suites.entries();
+  /** @type {Outcome[]} */
+  const outcomes = [];
+  const lane = async () => {
+    for (const [at, suite] of queue) {
+      await ready(suite.needs);
+      outcomes[at] = await runSuite(suite, files, suites.length === 1 ? 'shown' : 'kept');
+    }
   };
-  const [first] = suites;
-  if (suites.length === 1 && first) return [await run(first, 'shown')];
-  const lanes = [suites.filter(({ waits }) => waits), suites.filter(({ waits }) => !waits)];
-  /** @type {Map<Suite, Outcome>} */
-  const outcomes = new Map();
-  await Promise.all(
-    lanes.map(async (lane) => {
-      for (const group of groupsOf(lane)) {
-        const ended = await Promise.all(group.map((suite) => run(suite, 'kept')));
-        for (const outcome of ended) outcomes.set(outcome.suite, outcome);
-      }
-    }),
-  );
-  return suites.flatMap((suite) => outcomes.get(suite) ?? []);
-}
-
-/** @param {readonly Suite[]} suites @returns {Suite[][]} those that run at the same time */
-function groupsOf(suites) {
-  /** @type {Suite[][]} */
-  const groups = [];
-  for (const suite of suites) {
-    const last = groups.at(-1);
-    if (suite.isBeside && last) last.push(suite);
-    else groups.push([suite]);
-  }
-  return groups;
+  await Promise.all(Array.from({ length: LANES }, lane));
+  return outcomes;
 }
 
 /**

@@ -15,9 +15,7 @@ export const REPORTS = join(PROJECT, 'test/output/reports');
  * @typedef {object} Suite
  * @property {string} name
  * @property {'check' | 'tests' | 'long'} group `long` runs by its name alone
- * @property {boolean} waits whether it mostly waits, for servers and windows, so that suites which
- *   only compute may run beside it
- * @property {boolean} [isBeside] whether it runs beside the suite before it
+ * @property {boolean} waits whether it mostly waits, for servers and windows
  * @property {import('./prepare.mjs').Needs} needs
  * @property {(files: readonly string[]) => Command} command
  * @property {(code: number) => Result} result
@@ -30,19 +28,20 @@ const REAL = ['servers', 'kazoo', 'placement', 'octave', 'config', 'ssh', 'kerbe
 
 const NOTHING = { passed: 0, failed: 0, skipped: 0, failures: [] };
 
-/** @type {readonly Suite[]} */
+/**
+ * In the order in which they begin: first the longest, last those that keep all processors busy alone.
+ * @type {readonly Suite[]}
+ */
 export const SUITES = [
+  vitest('ui', { programs: WINDOW, vscode: ['oldest', 'newest'] }),
+  host('host', 'oldest'),
+  { ...host('host-newest', 'newest'), group: 'long' },
+  vitest('integration-3.9', { programs: ['servers', 'kazoo', 'kerberos'], zookeeper: '3.9' }),
+  vitest('integration', { programs: REAL, zookeeper: '3.8' }),
+  vitest('unit', { programs: [] }),
   check('lint', 'run -s lint'),
   check('format', 'run -s format -- --check'),
   check('unused', 'run -s unused'),
-  vitest('unit', { programs: [] }),
-  // Those first that need less: the rest is installed meanwhile.
-  vitest('integration-3.9', { programs: ['servers', 'kazoo', 'kerberos'], zookeeper: '3.9' }),
-  vitest('integration', { programs: REAL, zookeeper: '3.8' }),
-  vitest('ui', { programs: WINDOW, vscode: ['oldest', 'newest'] }),
-  // The windows of `ui` often wait: that is time for another one.
-  { ...host('host', 'oldest'), isBeside: true },
-  { ...host('host-newest', 'newest'), group: 'long' },
 ];
 
 /**
