@@ -12,7 +12,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { CLEAN_WINDOW } from './vscode/settings.mjs';
+import { CLEAN_WINDOW, PLAIN_EDITORS } from './vscode/settings.mjs';
 import { HOSTS, hostName } from './vscode/versions.mjs';
 import { makeWorkspace } from './vscode/workspace.mjs';
 
@@ -104,7 +104,8 @@ function program(name) {
 async function prepareUserData(folder) {
   const userData = join(folder, 'user-data');
   await mkdir(join(userData, 'User'), { recursive: true });
-  await writeFile(join(userData, 'User', 'settings.json'), JSON.stringify(CLEAN_WINDOW));
+  const settings = { ...CLEAN_WINDOW, ...PLAIN_EDITORS };
+  await writeFile(join(userData, 'User', 'settings.json'), JSON.stringify(settings));
   return userData;
 }
 

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { packProject } from '../tools/vscode/package.mjs';
+import { PLAIN_EDITORS } from '../tools/vscode/settings.mjs';
 import { chinese } from './chinese';
 import { connections } from './connections';
 import { ensembles } from './ensemble';
@@ -25,6 +26,7 @@ describe('installed from its package, on the oldest supported VS Code', () => {
       vsix: packed.vsix,
       data: createSubtrees,
       settings: {
+        ...PLAIN_EDITORS,
         'zookeeperWorkbench.values.decoders': [{ pattern: '/coded/**', chain: ['base64'] }],
       },
       painted: false,
@@ -44,7 +46,8 @@ describe('installed from its package, on the oldest supported VS Code', () => {
   it('is small, has all that it needs, and packs without a warning', async () => {
     expect(packed.printed).not.toMatch(/warning/i);
     expect((await stat(packed.vsix)).size).toBeLessThanOrEqual(1_400_000);
-    const zkw = ['exec', '--yes', `--package=${packed.npm}`, '--', 'zkw', 'presets'];
+    const exec = ['exec', '--yes', '--prefer-offline', '--no-audit', `--package=${packed.npm}`];
+    const zkw = [...exec, '--', 'zkw', 'presets'];
     const { stdout } = await promisify(execFile)('npm', zkw, { cwd: tmpdir() });
     expect(stdout).toContain('twemproxy-ketama');
   });

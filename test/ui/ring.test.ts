@@ -7,6 +7,7 @@ import type { Placement, Server } from '../../src/domain/placement/types';
 import { encodeUtf8 } from '../../src/domain/textCoding';
 import type { ZPath } from '../../src/domain/znode/path';
 import type { Kazoo } from '../tools/kazoo.mjs';
+import { PLAIN_EDITORS } from '../tools/vscode/settings.mjs';
 import { startProxy, type Proxy } from '../tools/zookeeper/proxy.mjs';
 import { documents } from './documents';
 import { editing } from './editing';
@@ -79,8 +80,7 @@ describe('rings', () => {
           { ...local(server), id: 'reader', name: 'Reader', readOnly: true },
         ];
       },
-      // The editor may suggest words of the text; Enter would then take one instead of a new line.
-      settings: { 'editor.acceptSuggestionOnEnter': 'off' },
+      settings: PLAIN_EDITORS,
       painted: false,
       viewport: { width: 1400, height: 1000 },
     });

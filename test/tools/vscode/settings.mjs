@@ -37,3 +37,18 @@ export const CLEAN_WINDOW = {
   'git.enabled': false,
   'git.openRepositoryInParentFolders': 'never',
 };
+
+/** For tests: editors without the aids to typing that start workers, or ask extensions at each key. */
+export const PLAIN_EDITORS = {
+  'editor.colorDecorators': false,
+  'editor.cursorBlinking': 'solid',
+  'editor.experimental.asyncTokenization': false,
+  'editor.folding': false,
+  'editor.inlineSuggest.enabled': false,
+  'editor.lightbulb.enabled': 'off',
+  'editor.links': false,
+  'editor.occurrencesHighlight': 'off',
+  // Enter would also take a suggested word instead of a new line.
+  'editor.quickSuggestions': { other: 'off', comments: 'off', strings: 'off' },
+  'editor.stickyScroll.enabled': false,
+};

@@ -36,7 +36,9 @@ const NO_BLOBS = `{
  */
 export async function openWindow({ painted, ...options }) {
   const executablePath = await ensureChromium();
-  const browser = await chromium.launch({ executablePath, args: CHROMIUM_FLAGS });
+  // Spares each click and each answer the way through other processes.
+  const single = !painted && executablePath.endsWith('headless-shell') ? ['--single-process'] : [];
+  const browser = await chromium.launch({ executablePath, args: [...CHROMIUM_FLAGS, ...single] });
   const page = await browser.newPage(options);
   await page.addInitScript(NO_BLOBS);
   await page.addInitScript(styled(STILL));
