@@ -19,7 +19,7 @@ const SERVERS = [
     : []),
 ].map((name) => `test/integration/${name}.test.ts`);
 /** The dearest of these run with the newer servers alone. */
-const OTHERS = process.env['ZKW_LONG'] ? '*' : '!(engineSecurity|ensembleLive)';
+const OTHERS = process.env['ZKW_LONG'] ? '*' : '!(engineSecurity|ensembleLive|serverCommands)';
 
 /**
  * `unit` needs nothing; `integration` starts real ZooKeeper servers; `ui` drives the newest VS Code
@@ -45,7 +45,8 @@ const project = (name, include, seconds, workers = 1, zookeeper) => ({
     // What one project has compiled, the next ones take from there, and the next run.
     experimental: { fsModuleCache: true },
     sequence: { groupOrder: order++ },
-    expect: { poll: { timeout: 30_000, interval: 50 } },
+    // A look into a window takes a dozen messages to its browser.
+    expect: { poll: { timeout: 30_000, interval: name === 'ui' ? 100 : 50 } },
   },
 });
 

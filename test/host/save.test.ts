@@ -1,5 +1,6 @@
 import * as assert from 'node:assert/strict';
 import * as vscode from 'vscode';
+import { effort } from '../tools/long';
 import { connect, definePresets, disconnect, znode } from './support/connections';
 import { answering } from './support/dialogs';
 import { startZooKeeper, type ZooKeeper } from './support/tools';
@@ -97,7 +98,7 @@ describe('saving znodes', () => {
   it('shows what others write while a save ends', async () => {
     await zookeeper.kazoo.create('/race', '-');
     const document = await open('/race');
-    for (let round = 1; round <= 10; round++) {
+    for (let round = 1; round <= effort(3, 30); round++) {
       await type(document, `one ${round}`);
       const first = document.save();
       await until('it is written', async () => (await serverText('/race')) === `one ${round}`);

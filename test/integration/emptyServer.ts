@@ -4,6 +4,8 @@ import { startStandalone, type ZkServer } from '../tools/zookeeper/server.mjs';
 import { bytes, connected, path } from './engineSupport';
 
 const SUPERUSER = [{ scheme: 'digest', auth: bytes('super:secret') }];
+/** Without workers for sockets, each request passes one thread fewer. */
+const extraConfig = { enforceQuota: true, 'nio.numWorkerThreads': 0 };
 
 let server: Promise<ZkServer> | undefined;
 
@@ -12,7 +14,7 @@ let server: Promise<ZkServer> | undefined;
  * The files of a worker take turns with one, which ends with the worker.
  */
 export async function emptyServer(): Promise<ZkServer> {
-  const running = await (server ??= startStandalone({ extraConfig: { enforceQuota: true } }));
+  const running = await (server ??= startStandalone({ extraConfig }));
   const { client } = await connected(running.connectString, { credentials: SUPERUSER });
   const remove = async (at: ZPath): Promise<void> => {
     try {

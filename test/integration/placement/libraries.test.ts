@@ -5,7 +5,7 @@ import { askJvm, askPython } from '../../tools/placement/libraries';
 import { ensureNpmPeers } from '../../tools/placement/npmPeers.mjs';
 import { ensurePlacementPrograms } from '../../tools/placement/packages.mjs';
 import { expectSameOwners, type Comparison } from './compare';
-import { KEY_COUNT, SEED, servers, sizeOf, textKeys } from './samples';
+import { SEED, servers, sizeOf, textKeys } from './samples';
 
 /** Libraries whose keys are text. */
 
@@ -84,7 +84,7 @@ test('npm hashring places keys where we say', async () => {
       index % 4 > 1 ? { maximumWeight: index % 4 === 2 ? 9 : 500 } : {},
     ),
   }));
-  const keys = textKeys(random, KEY_COUNT);
+  const keys = textKeys(random);
   const real = cases.map(({ servers }) => {
     const weights = servers.map(({ address, weight = 1 }) => [address, weight] as const);
     const ring = new HashRing(Object.fromEntries(weights), 'md5', { 'max cache size': 1 });

@@ -1,10 +1,10 @@
 import type { Server } from '../../../src/domain/placement/types';
 import type { Random } from '../../../src/base/random';
-import { seedFrom } from '../../tools/long';
+import { effort, seedFrom } from '../../tools/long';
 
 export const SEED = seedFrom('ZKW_PLACEMENT_SEED');
 
-export const KEY_COUNT = 1000;
+const KEY_COUNT = effort(300, 3_000);
 
 /** Sizes that every list of cases has: the edges, and those with odd numbers of points. */
 const NOTED_SIZES = [1, 2, 7, 14, 25];
@@ -50,11 +50,11 @@ function textKey(index: number, random: Random): string {
     case 4:
       return `/img/${random.below(1000)}/${word()}.png?v=${random.below(9)}`;
     default:
-      // Every length that matters to block hashes, up to the longest key of memcached.
+      // Lengths matter to block hashes: in steps that reach each one, up to memcached's longest.
       return random
         .uuid()
         .repeat(7)
-        .slice(0, 1 + (((index / 6) | 0) % 250));
+        .slice(0, 1 + ((7 * Math.floor(index / 6)) % 250));
   }
 }
 
