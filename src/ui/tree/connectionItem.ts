@@ -94,13 +94,10 @@ export function connectionTooltip(
   if (session) {
     const { client, model, identity } = session;
     const { oneShot, persistent, recursive } = client.watchCounts;
-    const { facets, names } = model.size;
     if (identity !== undefined) lines.push(l10n.t('Connected as {0}', displayName(identity)));
     lines.push(
       l10n.t('Watches: {0}', formatCount(oneShot + persistent + recursive)),
       l10n.t('Events in the last second: {0}', formatCount(model.live.eventsPerSecond)),
-      l10n.t('In memory: {0} readings with {1} names', formatCount(facets), formatCount(names)),
-      l10n.t('Requests sent: {0}', formatCount(client.requestCount)),
     );
   }
   return lines.join('\n');
