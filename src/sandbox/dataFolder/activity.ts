@@ -107,8 +107,11 @@ export class ActivityCounter {
       writers: [...this.writers.values()]
         .sort((a, b) => b.writes - a.writes)
         .slice(0, SHOWN_WRITERS),
-      ...{ writes: all.writes, meanBytes: all.bytes / Math.max(1, all.writes), mostBytes },
-      ...{ peak, errors },
+      writes: all.writes,
+      meanBytes: all.bytes / Math.max(1, all.writes),
+      mostBytes,
+      peak,
+      errors,
     };
   }
 
@@ -164,7 +167,9 @@ const emptyInterval = (at: number): Interval => ({
   at,
   all: { writes: 0, bytes: 0 },
   bySubtree: new Map(),
-  ...{ errors: 0, opened: 0, expired: 0 },
+  errors: 0,
+  opened: 0,
+  expired: 0,
 });
 
 function loadIn(loads: Map<string, Load>, subtree: string): Load {

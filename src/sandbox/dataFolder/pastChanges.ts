@@ -76,7 +76,10 @@ function changeOf({ entry, change, before, tree }: Event, copies: Copies): PastC
   const after =
     type === 'delete' ? undefined : { data: EMPTY, acl: OPEN_ACL, ...before, ...change };
   return {
-    ...{ zxid, time, session, type },
+    zxid,
+    time,
+    session,
+    type,
     path: path as ZPath,
     cause: causeOf(entry),
     before: before && copies.valueOf(before),

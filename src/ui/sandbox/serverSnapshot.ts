@@ -38,7 +38,8 @@ export async function openServerSnapshot(
       notifiedWork(l10n.t('Waiting for the snapshot of {0}', address), (signal, tell) =>
         saveSnapshot(server, folder, {
           ...session.options,
-          ...{ authorization, signal },
+          authorization,
+          signal,
           onBytes: (count) => tell(bytes(count), 0),
         }),
       );
