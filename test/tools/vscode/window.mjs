@@ -8,7 +8,7 @@ import { CHROMIUM_FLAGS, ensureChromium } from './chromium.mjs';
 
 /** Scrollbars that fade, and the like, take half a processor, and Playwright waits for what moves. */
 const STILL = '* { transition: none !important; animation: none !important }';
-/** All is laid out and takes clicks as ever, but makes no pixels. */
+/** The page is still laid out and takes clicks, but is not drawn. */
 const UNPAINTED = 'html { opacity: 0 }';
 /** The `style` for a screenshot of a page that may be unpainted. */
 export const PAINTED = 'html { opacity: 1 !important }';
@@ -36,17 +36,22 @@ const NO_BLOBS = `{
  */
 export async function openWindow({ painted, ...options }) {
   const executablePath = await ensureChromium();
-  // Spares each click and each answer the way through other processes.
+  // Saves messages between processes. Unsupported: suspect it first if a new Chromium crashes.
   const single = !painted && executablePath.endsWith('headless-shell') ? ['--single-process'] : [];
   const browser = await chromium.launch({ executablePath, args: [...CHROMIUM_FLAGS, ...single] });
-  const page = await browser.newPage(options);
-  await page.addInitScript(NO_BLOBS);
-  await page.addInitScript(styled(STILL));
-  if (!painted) await page.addInitScript(`if (self === top) ${styled(UNPAINTED)}`);
-  // Playwright gets a copy of each message between window and server, and has no option against it.
-  const inner = /** @type {any} */ (page)._connection.toImpl(page).delegate;
-  await inner._mainFrameSession._client.send('Network.disable');
-  return { page, close: () => browser.close() };
+  try {
+    const page = await browser.newPage(options);
+    await page.addInitScript(NO_BLOBS);
+    await page.addInitScript(styled(STILL));
+    if (!painted) await page.addInitScript(`if (self === top) ${styled(UNPAINTED)}`);
+    // Playwright gets a copy of every WebSocket message, and only its private API turns that off.
+    const inner = /** @type {any} */ (page)._connection.toImpl(page).delegate;
+    await inner._mainFrameSession._client.send('Network.disable');
+    return { page, close: () => browser.close() };
+  } catch (error) {
+    await browser.close();
+    throw error;
+  }
 }
 
 /** @param {string} css @returns {string} a script that adds it, whatever the page's policy allows */
