@@ -99,7 +99,9 @@ async function examineThere(
     try {
       return await examineLive(facts, {
         ...conditions,
-        ...{ name: connectString, client, sampler },
+        name: connectString,
+        client,
+        sampler,
         link: { connectString, ...link },
         onLoad: (perSecond) => complain(l10n.t('{0} operations/s', short(perSecond))),
       });

@@ -91,7 +91,11 @@ function filesOf(facts: PlanFacts, options: WriteOptions): Written | Problem[] {
     summary: () =>
       written(
         summary(facts, servers, {
-          ...{ planFile, name, list, dynamicFile, targets: options.targets },
+          planFile,
+          name,
+          list,
+          dynamicFile,
+          targets: options.targets,
           zooCfg: zoo.existing,
           hasTls,
           hasTlsInPods: isSecured('kubernetes.yml'),

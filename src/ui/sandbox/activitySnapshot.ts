@@ -43,13 +43,18 @@ export function activitySnapshot(
       servers: subtrees.map((path) => ({
         address: path,
         label: displayName(path, 60),
-        ...{ role: '', isLeader: false, isPresent: true, percentiles: [] },
+        role: '',
+        isLeader: false,
+        isPresent: true,
+        percentiles: [],
       })),
       markers: happenings
         .slice(0, MOST_EVENTS)
         .map((one) => ({ at: one.time, text: describeHappening(one) }))
         .reverse(),
-      ...{ message: '', isPaused: false, canConnect: false },
+      message: '',
+      isPaused: false,
+      canConnect: false,
     },
     past: [writersOf(activity), transactionsOf(activity)],
   };

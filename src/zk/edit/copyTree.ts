@@ -183,7 +183,10 @@ class Copying {
     });
     const acls = await pacer.map(fresh, ({ path }) => realAcl(from, path), 'read');
     const drafts = fresh.map(({ at, data, mode: kind }, index) => ({
-      ...{ path: at, data, acl: acls[index], mode: kind },
+      path: at,
+      data,
+      acl: acls[index],
+      mode: kind,
     }));
     return { drafts, updates, equal };
   }

@@ -149,7 +149,10 @@ export function stepsOf(
     ...levelsOf(creates)
       .flat()
       .map(({ path, data, acl, mode }) => ({
-        ...{ type: 'create' as const, path, data, acl },
+        type: 'create' as const,
+        path,
+        data,
+        acl,
         ...createModeOf(mode),
       })),
     ...updates.flatMap(({ path, seen: { version }, data }) =>

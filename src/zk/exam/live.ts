@@ -46,8 +46,15 @@ const PATIENCE = 2;
 
 /** Of the machines of others. */
 const UNKNOWN = {
-  ...{ processors: 0, otherWork: 0, fsync: 0, fsyncVariation: 0, write: 0, slowWrite: 0 },
-  ...{ roundTrip: 0, serverRoundTrip: 0, mixed: 0 },
+  processors: 0,
+  otherWork: 0,
+  fsync: 0,
+  fsyncVariation: 0,
+  write: 0,
+  slowWrite: 0,
+  roundTrip: 0,
+  serverRoundTrip: 0,
+  mixed: 0,
 };
 
 /**
@@ -69,9 +76,13 @@ export async function examineLive(
   const promise = (of: PromiseName, planned: number): ExamPromise =>
     rounded({ name: of, planned, predicted: planned, measured: 0, mark: 'unknown' });
   const exam: Exam = {
-    ...{ version: 1, at: new Date().toISOString(), live: name },
+    version: 1,
+    at: new Date().toISOString(),
+    live: name,
     machine: { ...UNKNOWN, ...present },
-    ...{ load: { reads: load.reads, writes: load.writes }, model: [], measured: [] },
+    load: { reads: load.reads, writes: load.writes },
+    model: [],
+    measured: [],
     promises: [
       promise('throughput', load.reads + load.writes),
       promise('writeMean', shape.write.total),
@@ -94,7 +105,9 @@ export async function examineLive(
       const report = await runLoad(client, link, ownPath(), {
         ...contentsOf(load),
         ...rates,
-        ...{ sessions: SESSIONS, seconds: seconds / PARTS.length, signal },
+        sessions: SESSIONS,
+        seconds: seconds / PARTS.length,
+        signal,
         mostLogBytes: LOG_BYTES / PARTS.length,
         onSecond: (second) => alarm.look(second),
         onError: (message) => alarm.ring(message),

@@ -21,11 +21,19 @@ interface Kind {
 const SHA1 = { hash: 'sha1', macBytes: 12, iterations: 4_096 };
 const KINDS: Readonly<Record<number, Kind>> = {
   20: {
-    ...{ keyBytes: 32, hash: 'sha384', macBytes: 24, checksumType: 20, iterations: 32_768 },
+    keyBytes: 32,
+    hash: 'sha384',
+    macBytes: 24,
+    checksumType: 20,
+    iterations: 32_768,
     label: 'aes256-cts-hmac-sha384-192',
   },
   19: {
-    ...{ keyBytes: 16, hash: 'sha256', macBytes: 16, checksumType: 19, iterations: 32_768 },
+    keyBytes: 16,
+    hash: 'sha256',
+    macBytes: 16,
+    checksumType: 19,
+    iterations: 32_768,
     label: 'aes128-cts-hmac-sha256-128',
   },
   18: { ...SHA1, keyBytes: 32, checksumType: 16 },

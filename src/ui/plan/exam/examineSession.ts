@@ -76,7 +76,13 @@ export async function examineSession(
     try {
       await client.connect({ signal });
       return await examineLive(facts, {
-        ...{ planFile, name, client, link, sampler, signal, seconds: SECONDS },
+        planFile,
+        name,
+        client,
+        link,
+        sampler,
+        signal,
+        seconds: SECONDS,
         onLoad: (perSecond, percent) => tell(valueText(perSecond, '1/s'), percent),
       });
     } finally {
