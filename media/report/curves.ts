@@ -42,7 +42,7 @@ export class CurvePicture {
     this.draw();
     this.stage.setAttribute(
       'aria-label',
-      l10n.t('{0}: arrow keys go along the curve', picture.title),
+      l10n.t('{0}: use the arrow keys to move along the curve', picture.title),
     );
     new Probe(this.stage, {
       count: () => this.own.points.length,

@@ -57,9 +57,9 @@ export class Figures {
         [l10n.t('Accuracy'), accuracy],
         [l10n.t('Model'), page?.title ?? model],
         [l10n.t('Assumes'), page?.assumes ?? ''],
-        [l10n.t('Of the model'), page?.accuracy ?? ''],
+        [l10n.t('Model accuracy'), page?.accuracy ?? ''],
       ],
-      hint: l10n.t('Click or press Enter for the page of the model.'),
+      hint: l10n.t('Click or press Enter to open the model’s page.'),
     };
   }
 }

@@ -150,7 +150,9 @@ function differencesOf({ differences }: ReportSnapshot): HTMLElement[] {
 
 /** Why there is no plan and the nearest change, big and first. */
 function problemsOf({ isInfeasible, problems }: ReportProblems): HTMLElement[] {
-  const title = isInfeasible ? l10n.t('No plan meets these inputs') : l10n.t('This is no plan yet');
+  const title = isInfeasible
+    ? l10n.t('No plan meets these inputs')
+    : l10n.t('This is not a valid plan yet');
   const items = problems.map(({ where, message }) =>
     element(
       'li',
@@ -174,7 +176,7 @@ function problemsOf({ isInfeasible, problems }: ReportProblems): HTMLElement[] {
         element(
           'p',
           { className: 'note' },
-          l10n.t('Below is the report of the text as it was before.'),
+          l10n.t('The report below is for an earlier version of the text.'),
         ),
       ]
     : [made];

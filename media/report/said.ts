@@ -82,8 +82,8 @@ export class Said {
       return element('p', {}, element('b', {}, title), ...parts, remove);
     });
     const choice = element('select', { className: 'more' });
-    choice.setAttribute('aria-label', l10n.t('Say more…'));
-    choice.append(new Option(l10n.t('Say more…'), ''));
+    choice.setAttribute('aria-label', l10n.t('Add details…'));
+    choice.append(new Option(l10n.t('Add details…'), ''));
     choice.append(...more.map(({ path, label }) => new Option(label, path)));
     // With the list closed, each key chooses another one: that is only a look at it, until Enter.
     let isLook = false;

@@ -93,7 +93,7 @@ export function curveSections(parts: Parts): HTMLElement[] {
     return section(title, element('div', { className: 'charts' }, ...figures));
   };
   return [
-    drawn(l10n.t('Latency against load'), 'pool', 'ensemble'),
+    drawn(l10n.t('Latency vs. load'), 'pool', 'ensemble'),
     drawn(l10n.t('Throughput by size and mix'), 'throughput'),
   ];
 }
@@ -157,7 +157,7 @@ function caseCard(
   const state = element(
     'span',
     { className: holds ? 'badge good' : 'badge bad' },
-    `${holds ? '✓' : '!'} ${holds ? l10n.t('Goals hold') : l10n.t('Goals do not hold')}`,
+    `${holds ? '✓' : '!'} ${holds ? l10n.t('Goals are met') : l10n.t('Goals are not met')}`,
   );
   const rows = those.map(({ label, basis, before, after, factor }) => {
     const times = factor === undefined ? '' : ` (×${Number(factor.toPrecision(3))})`;
@@ -169,7 +169,7 @@ function caseCard(
     { className: 'case' },
     element('h3', {}, title, ' ', state),
     ...(rows.length > 0
-      ? [table([l10n.t('Name'), l10n.t('Planned'), l10n.t('Then')], rows, title)]
+      ? [table([l10n.t('Name'), l10n.t('Planned'), l10n.t('In this scenario')], rows, title)]
       : []),
     element('p', { className: 'note' }, because),
   );
@@ -195,7 +195,7 @@ export function adviceSection({ plan, figures }: Parts): HTMLElement {
   if (advice.length === 0) {
     return section(
       l10n.t('Improvements, the cheapest first'),
-      element('p', { className: 'note' }, l10n.t('No improvement worth a line was found.')),
+      element('p', { className: 'note' }, l10n.t('No significant improvements found.')),
     );
   }
   return section(
@@ -270,7 +270,7 @@ export function restSections({ plan, figures, disclosures }: Parts): HTMLElement
     ...(mistakes.length > 0
       ? [
           section(
-            l10n.t('Formulas that are often seen, and wrong'),
+            l10n.t('Common formulas that are wrong'),
             element('ul', { className: 'mistakes' }, ...mistakes),
           ),
         ]

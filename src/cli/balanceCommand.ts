@@ -21,7 +21,8 @@ export async function printBalance(
   placement: Placement,
   { keys, encoding, json }: ReportOptions,
 ): Promise<number> {
-  if (placement.servers.length === 0) throw new Error(l10n.t('nobody owns keys: name servers'));
+  if (placement.servers.length === 0)
+    throw new Error(l10n.t('no server can take keys: specify servers'));
   const counts = keys === undefined ? undefined : await countKeys(placement, keys, encoding);
   const shares = placement.shares();
   const weights = weightsOf(placement);

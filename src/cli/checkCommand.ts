@@ -39,14 +39,14 @@ export const checkCommand: CommandGroup = {
   names: ['check'],
   usage: {
     'zkw check <file> --live <connect-string>': l10n.t(
-      "compare a plan with the ensemble that runs, and only read there; exits with 0 within the plan, 1 outside, 2 when it can't tell",
+      'compare a plan with a running ensemble, read-only; exits with 0 if within the plan, 1 if outside, 2 if undetermined',
     ),
   },
   options,
   optionHelp: {
     '--live <connect-string>': l10n.t('the ensemble to compare a plan with'),
-    '--sarif <file>': l10n.t('write what differs as SARIF, for code scanning'),
-    '--junit <file>': l10n.t('write all points as JUnit XML, for test reports'),
+    '--sarif <file>': l10n.t('write the differences as SARIF, for code scanning'),
+    '--junit <file>': l10n.t('write all checks as JUnit XML, for test reports'),
   },
   run,
 };

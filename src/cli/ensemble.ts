@@ -30,21 +30,21 @@ export const ENSEMBLE_HELP = {
     'how long to wait for a connection and for each answer (default 10)',
   ),
   '--rate <znodes>': l10n.t(
-    'read or write so many znodes a second at most (default {0}), or "unlimited"; a server answers nobody else while it reads for you',
+    'read or write at most this many znodes per second (default {0}), or "unlimited"; a server answers no other client while it reads for you',
     DEFAULT_STEPS_PER_SECOND,
   ),
-  '--ssh <host>': l10n.t('go through an SSH host, with the keys and the configuration of ssh'),
-  '--tls': l10n.t('speak TLS; each of the following options implies it'),
-  '--ca <file>': l10n.t('PEM file or key store of the authorities to trust, not the usual ones'),
-  '--cert <file>': l10n.t('certificate of this client in PEM'),
-  '--key <file>': l10n.t("its private key in PEM, unless it is in the certificate's file"),
-  '--pfx <file>': l10n.t('certificate and key of this client in PKCS#12 or JKS'),
-  '--insecure-server-name': l10n.t('accept a certificate that does not name the host'),
+  '--ssh <host>': l10n.t('connect through an SSH host, using your ssh keys and configuration'),
+  '--tls': l10n.t('use TLS; implied by each of the following options'),
+  '--ca <file>': l10n.t('PEM file or key store with the CAs to trust instead of the default ones'),
+  '--cert <file>': l10n.t('client certificate in PEM format'),
+  '--key <file>': l10n.t('its private key in PEM format, unless it is in the certificate file'),
+  '--pfx <file>': l10n.t('client certificate and key in PKCS#12 or JKS format'),
+  '--insecure-server-name': l10n.t('accept a certificate that does not match the host name'),
   '--kerberos': l10n.t(
-    'sign in with your Kerberos ticket (KRB5CCNAME), else with the keytab that KRB5_CLIENT_KTNAME names',
+    'sign in with your Kerberos ticket (KRB5CCNAME), or else with the keytab in KRB5_CLIENT_KTNAME',
   ),
   '--server-principal <name>': l10n.t(
-    'of all servers, unless zookeeper/ and the host; implies --kerberos',
+    'principal of all servers (default: zookeeper/ plus the host name); implies --kerberos',
   ),
 };
 
@@ -60,7 +60,7 @@ export function accessTo(connectString: string, values: EnsembleValues) {
   const address = parseConnectString(connectString);
   if ('kind' in address) {
     throw new UsageError(
-      l10n.t('{0} is no connect string such as host:2181/chroot', connectString),
+      l10n.t('{0} is not a connect string such as host:2181/chroot', connectString),
     );
   }
   const limits = limitsOf(values.timeout);
@@ -127,14 +127,15 @@ function throughSsh(host: string): AddressMap | undefined {
 
 export function znodePath(text: string): ZPath {
   const path = parsePath(text);
-  if (path === undefined) throw new UsageError(l10n.t('{0} is no znode path such as /a/b', text));
+  if (path === undefined)
+    throw new UsageError(l10n.t('{0} is not a znode path such as /a/b', text));
   return path;
 }
 
 export function pacerOf({ rate }: Pick<EnsembleValues, 'rate'>): Pacer {
   const perSecond = rate === 'unlimited' ? undefined : Number(rate);
   if (perSecond !== undefined && !(perSecond > 0)) {
-    throw new UsageError(l10n.t('--rate takes a number of znodes a second, or "unlimited"'));
+    throw new UsageError(l10n.t('--rate takes a number of znodes per second, or "unlimited"'));
   }
   return new Pacer({ perSecond });
 }

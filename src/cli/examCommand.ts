@@ -35,10 +35,10 @@ export const examCommand: CommandGroup = {
   names: ['exam'],
   usage: {
     'zkw exam <file>': l10n.t(
-      'start the servers of a plan on this machine, put load on them, kill some, and say which promises of the plan they kept; the result is written beside the plan',
+      "start a plan's servers on this machine, put load on them, kill some, and report which of the plan's promises they kept; the result is saved next to the plan",
     ),
     'zkw exam <file> --live <connect-string>': l10n.t(
-      'raise what an ensemble does to the load of a plan, and say whether it does as planned; ends when writes get slow or a session expires',
+      "raise an ensemble's load to that of a plan and report whether it performs as planned; stops when writes slow down or a session expires",
     ),
   },
   options,
@@ -77,7 +77,7 @@ type Conditions = Pick<LiveExamOptions, 'planFile' | 'seconds' | 'signal'>;
 async function examineHere(facts: PlanFacts, conditions: Conditions): Promise<Exam> {
   const [installation] = await findInstallations(process.env);
   if (!installation)
-    throw new Error(l10n.t('there is no ZooKeeper on the path, in ZOOKEEPER_HOME or in /opt'));
+    throw new Error(l10n.t('ZooKeeper was not found on the PATH, in ZOOKEEPER_HOME or in /opt'));
   return examine(facts, {
     ...conditions,
     installation,
@@ -115,7 +115,7 @@ const STEPS: Readonly<Record<ExamStep, string>> = {
   start: l10n.t('starting the servers'),
   machine: l10n.t('measuring this machine'),
   planned: l10n.t('putting the planned load on them'),
-  knee: l10n.t('looking for the most that they take'),
+  knee: l10n.t('finding their maximum throughput'),
   failures: l10n.t('killing some of them'),
 };
 

@@ -15,7 +15,7 @@ export const helpText = (groups: readonly CommandGroup[]): string =>
     ...groups.map(({ usage }) => table(usage, AFTER_COMMANDS)),
     l10n.t('Options:'),
     ...groups.flatMap(({ optionHelp }) => (optionHelp ? table(optionHelp, AFTER_OPTIONS) : [])),
-    table({ '-h, --help': l10n.t('this text') }, AFTER_OPTIONS),
+    table({ '-h, --help': l10n.t('show this help') }, AFTER_OPTIONS),
     l10n.t('Environment:'),
     ...groups.flatMap(({ environment }) => (environment ? table(environment, AFTER_OPTIONS) : [])),
     wrapped(
@@ -27,7 +27,9 @@ export const helpText = (groups: readonly CommandGroup[]): string =>
     ),
     '',
     wrapped(
-      l10n.t('Exit codes: 0 done, 1 failed or incomplete, 2 wrong usage, 3 several rings fit.'),
+      l10n.t(
+        'Exit codes: 0 success, 1 failed or incomplete, 2 usage error, 3 several rings match.',
+      ),
       0,
       WIDTH,
     ),

@@ -17,11 +17,11 @@ export const historyCommand: CommandGroup = {
   names: ['history'],
   usage: {
     'zkw history <folder> <path>': l10n.t(
-      'print every change of a znode that the log in a dataDir has, one JSON object a line, oldest first; more folders may come first',
+      "print every change to a znode found in a dataDir's log, one JSON object per line, oldest first; more folders may precede the path",
     ),
   },
   options,
-  optionHelp: { '--below': l10n.t('for history: also of all znodes below') },
+  optionHelp: { '--below': l10n.t('for history: include all descendants') },
   run,
 };
 

@@ -31,19 +31,21 @@ export async function printIdentified(
   await write(json ? `${JSON.stringify(found, null, 2)}\n` : lines.join(''));
   if (fits.length === 0) {
     complain(
-      l10n.t('no program that is known places these keys so; are the servers in its order?'),
+      l10n.t(
+        'no known program places these keys this way; are the servers in the order the program uses?',
+      ),
     );
     return FAILED;
   }
   const untold = [...new Set(fits.flatMap((fit) => fit.untold))].join(', ');
-  if (untold !== '') complain(l10n.t('these keys do not tell {0}', untold));
+  if (untold !== '') complain(l10n.t('these keys do not determine {0}', untold));
   const isOne = fits.length === 1 && fits[0]?.placements.length === 1;
   if (isOne) return 0;
   const key = decidingKey(fits);
   complain(
     key === undefined
-      ? l10n.t('all of them place every key alike, as far as was tried')
-      : l10n.t('where the key {0} is would tell more', key),
+      ? l10n.t('all of them give the same placement for every key tried')
+      : l10n.t('knowing the server of the key {0} would narrow it down', key),
   );
   return SEVERAL;
 }
@@ -65,7 +67,7 @@ async function seenKeys(
       const server = Buffer.from(line.subarray(tab + 1)).toString();
       if (tab < 0) throw new Error(l10n.t('line {0} has no tab between key and server', number));
       if (!known.has(server))
-        throw new Error(l10n.t('line {0}: {1} is none of the servers', number, server));
+        throw new Error(l10n.t('line {0}: {1} is not one of the servers', number, server));
       const text = line.slice(0, tab);
       const key = encoding === 'utf8' ? text : keyBytes(Buffer.from(text).toString(), encoding);
       if (!(key instanceof Uint8Array))
@@ -73,6 +75,7 @@ async function seenKeys(
       seen.push({ key, server });
     },
   });
-  if (seen.length === 0) throw new Error(l10n.t('no keys: write each with a tab and its server'));
+  if (seen.length === 0)
+    throw new Error(l10n.t('no keys: write each key followed by a tab and its server'));
   return seen;
 }

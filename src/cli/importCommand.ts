@@ -27,14 +27,14 @@ export interface ImportOptions extends Confirmation {
 }
 
 const WHY = {
-  exists: l10n.t('another client has made it'),
+  exists: l10n.t('another client has created it'),
   changed: l10n.t('another client has changed it'),
-  newChildren: l10n.t('znodes below it stay'),
+  newChildren: l10n.t('znodes remain below it'),
   gone: l10n.t('another client has deleted it'),
   noPermission: l10n.t('no permission'),
   ephemeral: l10n.t('it is ephemeral on one side'),
-  noParent: l10n.t('what is above it stays out'),
-  noAcl: l10n.t('nobody could read it'),
+  noParent: l10n.t('its parent is not imported'),
+  noAcl: l10n.t('nobody would be able to read it'),
   unkept: l10n.t('its value is unknown'),
 } as const;
 
@@ -51,7 +51,7 @@ export async function importTree(file: string, options: ImportOptions): Promise<
   if (found.length > all.length)
     complain(
       l10n.t(
-        '{0} znodes below /ledgers stay as they are: bookies delete the data of ledgers that are missing there',
+        '{0} znodes below /ledgers are left unchanged: bookies delete the data of ledgers that are missing there',
         found.length - all.length,
       ),
     );
@@ -65,9 +65,9 @@ export async function importTree(file: string, options: ImportOptions): Promise<
   if (skipped > 0)
     complain(l10n.t('{0} znodes exist and differ; --overwrite changes them', skipped));
   if (saved.hidden.length > 0)
-    complain(l10n.t('left out, as their values are hidden: {0}', saved.hidden.join(' ')));
+    complain(l10n.t('skipped because their values are hidden: {0}', saved.hidden.join(' ')));
   for (const path of plan.counters)
-    complain(l10n.t('{0}: sequence numbers below it start at 0 again', path));
+    complain(l10n.t('{0}: sequence numbers below it restart at 0', path));
   complainOf(plan.refused);
   const hidden = chosen.filter(({ left }) => left?.isAclHidden);
   const unknown = new Set(hidden.map(({ path }) => mapped(path, ROOT, top)));
@@ -90,7 +90,7 @@ export async function importTree(file: string, options: ImportOptions): Promise<
   if (stop) {
     const { reason, path, error } = stop;
     const why = error ? messageOf(error) : [reason, path].filter(Boolean).join(' ');
-    complain(l10n.t('ended by {0}; not done: {1}', why, remaining));
+    complain(l10n.t('stopped by {0}; remaining: {1}', why, remaining));
   }
   return stop || refused.length + plan.refused.length > 0 ? FAILED : 0;
 }
@@ -105,5 +105,6 @@ function textOf({ creates, updates, deletes }: TakeOverPlan): string {
 }
 
 function complainOf(refused: readonly Refusal[]): void {
-  for (const { path, why } of refused) complain(l10n.t('{0} stays as it is: {1}', path, WHY[why]));
+  for (const { path, why } of refused)
+    complain(l10n.t('{0} is left unchanged: {1}', path, WHY[why]));
 }

@@ -18,7 +18,7 @@ export function encodingOf(text: string): KeyEncoding {
 /** The bytes that a key in an argument stands for. */
 export function bytesOfKey(text: string, encoding: KeyEncoding): Uint8Array {
   const bytes = keyBytes(text, encoding);
-  if (Array.isArray(bytes)) throw new UsageError(bytes[0]?.message ?? l10n.t('that is no key'));
+  if (Array.isArray(bytes)) throw new UsageError(bytes[0]?.message ?? l10n.t('not a valid key'));
   return bytes;
 }
 
@@ -47,7 +47,7 @@ export async function readKeys(
             l10n.t(
               'line {0} of the keys: {1}',
               number,
-              bytes[0]?.message ?? l10n.t('that is no key'),
+              bytes[0]?.message ?? l10n.t('not a valid key'),
             ),
           );
         };

@@ -23,27 +23,27 @@ export const loadCommand: CommandGroup = {
   names: ['load'],
   usage: {
     'zkw load <connect-string> --reads <rate> --writes <rate>': l10n.t(
-      'read and write below a znode of its own and print each second what was served and how fast; with --json one object a line, the last one of the whole time',
+      'read and write below a dedicated znode and print throughput and latency every second; with --json, one object per line, the last covering the whole run',
     ),
   },
   options,
   optionHelp: {
     '--reads, --writes <rate>': l10n.t(
-      'for load: such as 2k/s, or "max" for as many as the ensemble takes',
+      'for load: a rate such as 2k/s, or "max" for as many as the ensemble can handle',
     ),
     '--plan <file>': l10n.t('for load: the load of a plan; other options override it'),
     '--for <time>': l10n.t(
-      'for load and exam: how long (default 30s; exam 2min, with --live 1min)',
+      'for load and exam: duration (default 30s; exam 2min, with --live 1min)',
     ),
-    '--size <size>': l10n.t('for load: of each value (default 1kB)'),
-    '--sessions <count>': l10n.t('for load: how many clients (default 50)'),
-    '--znodes <count>': l10n.t('for load: how many are read and written (default 100)'),
+    '--size <size>': l10n.t('for load: size of each value (default 1kB)'),
+    '--sessions <count>': l10n.t('for load: number of clients (default 50)'),
+    '--znodes <count>': l10n.t('for load: number of znodes to read and write (default 100)'),
     '--watches <count>': l10n.t('for load: persistent watches on them'),
     '--ephemerals <count>': l10n.t(
-      'for load: ephemeral znodes that come and go with every other write',
+      'for load: ephemeral znodes that are created and deleted with every other write',
     ),
     '--log-limit <size>': l10n.t(
-      'for load: end when each server has written so much log (default 1GB)',
+      'for load: stop when each server has written this much log (default 1GB)',
     ),
   },
   run,
@@ -61,7 +61,7 @@ async function run(argv: string[]): Promise<number> {
   const prepared = logBytesOf(top, input, 0);
   if (prepared > input.mostLogBytes) {
     throw new UsageError(
-      l10n.t('the znodes alone take more log than --log-limit: take fewer --znodes'),
+      l10n.t('the znodes alone need more log than --log-limit allows: use fewer --znodes'),
     );
   }
   return withEnsemble(connectString, values, async (client) => {
@@ -90,11 +90,11 @@ async function run(argv: string[]): Promise<number> {
     if (total.generator.isSaturated) {
       complain(
         l10n.t(
-          'the generator could not keep up, so the limit and some latency may be its own: run it on a machine with more time, run several, or ask for less',
+          'the load generator could not keep up, so it may be the cause of the limit and of some latency: run it on a machine with more spare CPU, run several, or lower the load',
         ),
       );
     }
-    if (endedByLog) complain(l10n.t('ended at --log-limit {0}', values['log-limit']));
+    if (endedByLog) complain(l10n.t('stopped at --log-limit {0}', values['log-limit']));
     return hasFailed || endedByLog ? FAILED : 0;
   });
 }
@@ -103,7 +103,7 @@ async function run(argv: string[]): Promise<number> {
 function planned(input: LoadInput, top: ZPath): string {
   const { writes, reads, seconds, sessions, znodes, sizeBytes, mostLogBytes } = input;
   const rate = (perSecond: number): string =>
-    perSecond === Infinity ? l10n.t('as many as it takes') : `${short(perSecond)}/s`;
+    perSecond === Infinity ? l10n.t('as many as possible') : `${short(perSecond)}/s`;
   const log = logBytesOf(top, input, writes * seconds);
   const written = short(Math.min(log, mostLogBytes) / 1e9);
   const load = l10n.t(
@@ -112,7 +112,7 @@ function planned(input: LoadInput, top: ZPath): string {
   );
   const end =
     log > mostLogBytes
-      ? l10n.t('It ends when each server has written {0} GB of log (--log-limit).', written)
+      ? l10n.t('It stops when each server has written {0} GB of log (--log-limit).', written)
       : l10n.t('Each server will write {0} GB of log.', written);
   return `${load} ${end}`;
 }

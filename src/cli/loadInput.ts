@@ -118,7 +118,7 @@ async function plannedLoad(path: string): Promise<ZooKeeperLoad> {
   if (facts && !isProblems(facts)) return facts.computed.load;
   throw new UsageError(
     l10n.t(
-      '{0} is no plan that can be: {1}',
+      '{0} is not a feasible plan: {1}',
       path,
       facts?.[0]?.message ?? l10n.t('it is unreadable'),
     ),

@@ -61,7 +61,7 @@ export async function printMovement(
   } else await write(markdown ? markdownOf(report) : textOf(report));
   const part = keyCount ? keyCount.movedKeys / Math.max(1, keyCount.keys) : moved;
   if (limit === undefined || part <= limit) return 0;
-  complain(l10n.t('{0} moves, more than {1}', percent(part), percent(limit)));
+  complain(l10n.t('{0} would move, more than the limit of {1}', percent(part), percent(limit)));
   return FAILED;
 }
 

@@ -17,10 +17,10 @@ interface Arguments {
 /** The preset that `--preset` names. */
 export function presetOf({ preset: id }: Arguments): Preset {
   if (id === undefined)
-    throw new UsageError(l10n.t('which program? --preset takes an id of zkw presets'));
+    throw new UsageError(l10n.t('which program? --preset takes an id from zkw presets'));
   const preset = findPreset(id);
   if (preset === undefined) {
-    throw new UsageError(l10n.t('no preset is called {0}: zkw presets lists them', id));
+    throw new UsageError(l10n.t('no preset named {0}: zkw presets lists them', id));
   }
   return preset;
 }
@@ -41,7 +41,12 @@ export function optionsOf(preset: Preset, given: readonly string[]): Options {
     const value = valueOf(text.slice(split + 1), spec.default);
     if (value === undefined) {
       throw new UsageError(
-        l10n.t('--set {0} takes a {1}, as {2}', name, typeof spec.default, String(spec.default)),
+        l10n.t(
+          '--set {0} takes a {1}, such as {2}',
+          name,
+          typeof spec.default,
+          String(spec.default),
+        ),
       );
     }
     options.set(name, value);
@@ -80,7 +85,7 @@ export async function placementOf(
   const preset = presetOf(values);
   if (preset.policy) {
     throw new UsageError(
-      l10n.t('{0} gives keys no owner; it can be simulated, not placed', preset.id),
+      l10n.t('{0} gives keys no fixed owner; it can only be simulated', preset.id),
     );
   }
   const options = optionsOf(preset, values.set ?? []);
@@ -119,7 +124,7 @@ async function readJsonFile(path: string): Promise<unknown> {
   try {
     return JSON.parse(text.replace(/^\ufeff/, ''));
   } catch (error) {
-    throw new Error(l10n.t('{0} is no JSON: {1}', path, messageOf(error)), { cause: error });
+    throw new Error(l10n.t('{0} is not valid JSON: {1}', path, messageOf(error)), { cause: error });
   }
 }
 
@@ -130,7 +135,7 @@ export async function readText(path: string): Promise<string> {
     try {
       const { size } = await file.stat();
       if (size > MAX_FILE_BYTES)
-        throw new Error(l10n.t('it has more than {0} bytes', MAX_FILE_BYTES));
+        throw new Error(l10n.t('it is larger than {0} bytes', MAX_FILE_BYTES));
       return await file.readFile('utf8');
     } finally {
       await file.close();

@@ -32,20 +32,20 @@ export const placementCommands: CommandGroup = {
   usage: {
     'zkw presets': l10n.t('list the programs whose key placement is known'),
     'zkw place --preset <id> ...': l10n.t(
-      'read keys from standard input, one a line, and print each with its server, separated by a tab',
+      'read keys from standard input, one per line, and print each with its server, separated by a tab',
     ),
-    'zkw place --explain <key> ...': l10n.t('print why a key has its server'),
+    'zkw place --explain <key> ...': l10n.t('explain why a key goes to its server'),
     'zkw move --preset <id> ...': l10n.t(
-      'print which share of all keys moves from --servers to --to, and what each server gains and loses; with --keys also which move',
+      'print the share of keys that moves from --servers to --to, and what each server gains and loses; with --keys, also the keys that move',
     ),
     'zkw move --pool <file> --to <file>': l10n.t(
-      'the same for two versions of a configuration file',
+      'same as above, for two versions of a configuration file',
     ),
     'zkw balance --preset <id> ...': l10n.t(
-      'print the share of each server and how far they are apart; with --keys also how many keys',
+      "print each server's share and how much the shares differ; with --keys, also the key counts",
     ),
     'zkw identify --servers <file>': l10n.t(
-      'read keys with their servers, separated by a tab, and print the programs and options that place them so',
+      'read keys with their servers, separated by a tab, and print the programs and options that produce this placement',
     ),
   },
   options,
@@ -54,19 +54,19 @@ export const placementCommands: CommandGroup = {
       'a pool in the configuration of twemproxy, HAProxy, nginx, Envoy or Dubbo, in place of --preset, --set and --servers',
     ),
     '--preset <id>': l10n.t('a program that places keys, from zkw presets'),
-    '--set <option>=<value>': l10n.t('an option of the preset; may be given again'),
+    '--set <option>=<value>': l10n.t('a preset option; can be repeated'),
     '--servers <file>': l10n.t(
-      'JSON array of {"address":"10.0.1.1:11211","weight":1,"name":"alpha","id":7, "down":false}, all but address optional, in the order of the program',
+      'JSON array of {"address":"10.0.1.1:11211","weight":1,"name":"alpha","id":7, "down":false}, in the order the program uses; only address is required',
     ),
-    '--to <file>': l10n.t('the servers after the change, or with --pool the pool'),
+    '--to <file>': l10n.t('the servers after the change or, with --pool, the pool'),
     '--assignment <file>': l10n.t(
       'JSON object with the list of slots, partitions, ranges or tokens',
     ),
-    '--keys <file>': l10n.t('where keys are read from; - is standard input'),
-    '--key-encoding <name>': l10n.t('how keys are written: utf8 (default), utf16le, hex or base64'),
+    '--keys <file>': l10n.t('file to read keys from; - is standard input'),
+    '--key-encoding <name>': l10n.t('key encoding: utf8 (default), utf16le, hex or base64'),
     '--json': l10n.t('print JSON'),
-    '--markdown': l10n.t('print what moves for a pull request'),
-    '--limit <percent>': l10n.t('exit with 1 when more moves'),
+    '--markdown': l10n.t('print the moves as Markdown for a pull request'),
+    '--limit <percent>': l10n.t('exit with 1 if more than this moves'),
   },
   run,
 };
@@ -99,7 +99,7 @@ async function run(argv: string[]): Promise<number> {
       return placeKeys(placement, keys ?? '-', { encoding, json });
     case 'move': {
       if (to === undefined)
-        throw new UsageError(l10n.t('--to takes a file with what comes afterwards'));
+        throw new UsageError(l10n.t('--to takes a file with the state after the change'));
       const after =
         values.pool === undefined
           ? await placementOf(values, to)
@@ -121,7 +121,7 @@ async function placedBy(
   const { pool, preset, set } = values;
   if (pool === undefined) return { placement: await placementOf(values, servers) };
   if (preset === undefined && set === undefined && servers === undefined) return poolOf(pool);
-  throw new UsageError(l10n.t('--pool says it all: leave out --preset, --set and --servers'));
+  throw new UsageError(l10n.t('--pool cannot be combined with --preset, --set or --servers'));
 }
 
 function limitOf(percent: string | undefined): number | undefined {

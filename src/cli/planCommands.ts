@@ -18,30 +18,34 @@ export const planCommands: CommandGroup = {
   names: ['plan'],
   usage: {
     'zkw plan <file>': l10n.t(
-      'compute a capacity plan (*.zkplan.json) and print its report; with --json all inputs and results for scripts',
+      'compute a capacity plan (*.zkplan.json) and print its report; with --json, all inputs and results for scripts',
     ),
     'zkw plan <file> --write <folder>': l10n.t(
-      'write the config files of a plan into a folder; comments and other keys of files that are there stay',
+      "write a plan's config files to a folder; comments and other keys in existing files are kept",
     ),
   },
   options,
   optionHelp: {
     '--check': l10n.t(
-      'exit with 1 when the plan misses a goal; with --write, write nothing and exit with 1 when the files that are there do not fit the plan',
+      'exit with 1 if the plan misses a goal; with --write, write nothing and exit with 1 if the existing files do not match the plan',
     ),
     '--write <folder>': l10n.t(
       'write config files; prints new, changed, unchanged or foreign and the path',
     ),
     '--targets <a,b>': l10n.t(
-      'what to write: {0}; without it what servers need: {1}',
+      'what to write: {0}; defaults to what servers need: {1}',
       TARGETS.join(', '),
       SERVER_TARGETS.join(', '),
     ),
-    '--name <name>': l10n.t("name of the ensemble in these files; from the plan's file without it"),
-    '--hosts <a,b,c>': l10n.t(
-      'names of the servers, for the first time; later the files tell them',
+    '--name <name>': l10n.t(
+      "name of the ensemble in these files; by default taken from the plan's file name",
     ),
-    '--tls': l10n.t('others reach the servers: TLS and a certificate for each client, likewise'),
+    '--hosts <a,b,c>': l10n.t(
+      'server host names, for the first run; later they are read from the files',
+    ),
+    '--tls': l10n.t(
+      'for servers that others can reach: TLS and a certificate for each client; like --hosts, for the first run',
+    ),
   },
   run,
 };
@@ -53,10 +57,10 @@ async function run(argv: string[]): Promise<number> {
   if (file === undefined || rest.length > 0) throw new UsageError(l10n.t('plan takes one file'));
   if (folder === undefined) {
     if (tls || [targets, name, hosts].some((value) => value !== undefined)) {
-      throw new UsageError(l10n.t('--targets, --name, --hosts and --tls go with --write'));
+      throw new UsageError(l10n.t('--targets, --name, --hosts and --tls require --write'));
     }
     return printPlan(file, { json, check });
   }
-  if (json) throw new UsageError(l10n.t('--write goes without --json'));
+  if (json) throw new UsageError(l10n.t('--write cannot be combined with --json'));
   return printPlan(file, { json, check, write: { folder, targets, name, hosts, tls, check } });
 }

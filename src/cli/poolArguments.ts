@@ -27,7 +27,7 @@ export async function poolOf(argument: string, usualName?: string): Promise<Plac
     pools.length === 1 && given === undefined ? pools[0] : pools.find((one) => one.name === name);
   if (pool === undefined) {
     const names = pools.map((one) => one.name).join(', ');
-    if (names === '') throw new Error(l10n.t('{0}: no pool of a program that is known', file));
+    if (names === '') throw new Error(l10n.t('{0}: no pool of a known program found', file));
     throw new UsageError(l10n.t('which pool? {0}:NAME takes one of {1}', file, names));
   }
   const place = `${file}:${pool.line}: ${pool.name}`;

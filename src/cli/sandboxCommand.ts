@@ -20,22 +20,24 @@ export const sandboxCommand: CommandGroup = {
   names: ['sandbox'],
   usage: {
     'zkw sandbox [--port <number>] [--sample | --churn]': l10n.t(
-      'keep a ZooKeeper-compatible server in memory, for this machine only, until interrupted; the first line printed is its address',
+      'run an in-memory ZooKeeper-compatible server, for this machine only, until interrupted; the first line printed is its address',
     ),
     'zkw sandbox --data <folder> [--at <zxid or time>] [--port <number>]': l10n.t(
-      'the same, read-only, with what a server has left in its folder; the second line printed is the zxid and time of the moment',
+      "same as above, but read-only and with the contents of a server's data folder; the second line printed is the zxid and time of that state",
     ),
   },
   options,
   optionHelp: {
-    '--port <number>': l10n.t('where the sandbox listens, instead of any free port'),
-    '--sample': l10n.t('begin with services, configs, locks, elections and the like in it'),
-    '--churn': l10n.t('the same, and members come and go, locks are passed on, configs change'),
+    '--port <number>': l10n.t('port for the sandbox to listen on (default: any free port)'),
+    '--sample': l10n.t('start with sample services, configs, locks, elections and more'),
+    '--churn': l10n.t(
+      'like --sample, but members come and go, locks change hands, and configs change',
+    ),
     '--data <folder>': l10n.t(
-      'a dataDir; several times for dataLogDir and for other servers of the ensemble',
+      'a dataDir; repeat for dataLogDir and for other servers of the ensemble',
     ),
     '--at <zxid or time>': l10n.t(
-      'the moment, such as 0x4b3 or 2026-12-24T18:00:00Z (default: the last)',
+      'the point in time, such as 0x4b3 or 2026-12-24T18:00:00Z (default: the latest)',
     ),
   },
   run,
@@ -47,7 +49,7 @@ async function run(argv: string[]): Promise<number> {
   const port = Number(values.port);
   if (!/^\d+$/.test(values.port) || port > 65_535) {
     throw new UsageError(
-      l10n.t('{0} is no port: a number from 0, for any free one, to 65535', values.port),
+      l10n.t('{0} is not a port: use a number from 0 (any free port) to 65535', values.port),
     );
   }
   const content = contentOf(values);
@@ -62,7 +64,7 @@ async function run(argv: string[]): Promise<number> {
   await print(`${sandbox.connectString}\n`);
   if (sandbox.position) await print(`${positionText(sandbox.position)}\n`);
   const problem = await ended;
-  if (problem !== undefined) throw new Error(l10n.t('the sandbox has ended: {0}', problem));
+  if (problem !== undefined) throw new Error(l10n.t('the sandbox has stopped: {0}', problem));
   await sandbox.stop();
   return 0;
 }
@@ -75,7 +77,8 @@ interface ContentOptions {
 }
 
 function contentOf({ sample, churn, data, at }: ContentOptions): Content | Moment {
-  if (data && (sample || churn)) throw new UsageError(l10n.t('--data has its own content'));
+  if (data && (sample || churn))
+    throw new UsageError(l10n.t('--data cannot be combined with --sample or --churn'));
   if (data) return { folders: data, ...(at === undefined ? {} : { at: momentOf(at) }) };
   if (at !== undefined) throw new UsageError(l10n.t('--at needs --data'));
   return churn ? 'churn' : sample ? 'sample' : 'empty';
@@ -84,7 +87,7 @@ function contentOf({ sample, churn, data, at }: ContentOptions): Content | Momen
 function momentOf(text: string): NonNullable<Moment['at']> {
   const at = parseMoment(text);
   if (at) return at;
-  throw new UsageError(l10n.t('{0} is neither a zxid such as 0x4b3 nor a time of ISO 8601', text));
+  throw new UsageError(l10n.t('{0} is neither a zxid such as 0x4b3 nor an ISO 8601 time', text));
 }
 
 function positionText({ zxid, time }: Position): string {

@@ -38,7 +38,7 @@ const NOTHING = new Uint8Array(0);
 class Missing {
   code = 0;
   readonly onClosed = (path: ZPath, { code }: ZkError): void => {
-    complain(l10n.t('{0}: its children may not be listed ({1})', path, code));
+    complain(l10n.t('{0}: not allowed to list its children ({1})', path, code));
     this.code = FAILED;
   };
 }
@@ -61,23 +61,23 @@ export const subtreeCommands: CommandGroup = {
       'print +, - or ~ and the path of each difference; a tree is a file, a folder, or "<connect-string> <path>" in quotes',
     ),
     'zkw import <file> <connect-string> <path>': l10n.t(
-      'print what would change; with --apply, change it',
+      'print what would change; with --apply, make the changes',
     ),
   },
   options: OPTIONS,
   optionHelp: {
     '--ignore-case': l10n.t('for find'),
-    '--depth <levels>': l10n.t('for sizes: subtrees so far below the path (default 1)'),
-    '--top <number>': l10n.t('for sizes: only so many'),
+    '--depth <levels>': l10n.t('for sizes: subtrees this many levels below the path (default 1)'),
+    '--top <number>': l10n.t('for sizes: print only this many'),
     '--output <file>': l10n.t(
-      'for export: write a file, or a folder of files where it ends with /',
+      'for export: write to a file, or to a folder of files if it ends with /',
     ),
-    '--digest-ids': l10n.t('for export: with the password hashes of access lists'),
-    '--overwrite': l10n.t('for import: also change znodes that exist'),
-    '--delete': l10n.t('for import: also delete what the file does not have'),
-    '--apply': l10n.t('for import: do it'),
+    '--digest-ids': l10n.t('for export: include the password hashes in access lists'),
+    '--overwrite': l10n.t('for import: also change existing znodes'),
+    '--delete': l10n.t('for import: also delete znodes that are not in the file'),
+    '--apply': l10n.t('for import: make the changes'),
     '--confirm <host:port>': l10n.t(
-      'for import, load and exam --live: a server of the ensemble, unless it runs on this machine',
+      'for import, load and exam --live: confirm by naming a server of the ensemble, unless it runs on this machine',
     ),
   },
   run,
@@ -191,7 +191,7 @@ async function exportTo(
     await client.sync(top);
     const left = await writeFolder(output, liveTree(client, top, { pacer, onZnode }));
     for (const path of left)
-      complain(l10n.t('{0} has no file: it is ephemeral, unreadable or too long', path));
+      complain(l10n.t('no file written for {0}: it is ephemeral, unreadable or too long', path));
     return left.length > ephemerals ? FAILED : 0;
   }
   const digestIds = values['digest-ids'] ?? false;
@@ -202,7 +202,7 @@ async function exportTo(
     await writeWhole(output, text);
   }
   if (unreadable === 0) return 0;
-  complain(l10n.t('Unreadable, left out: {0}.', unreadable));
+  complain(l10n.t('Skipped (unreadable): {0}.', unreadable));
   return FAILED;
 }
 

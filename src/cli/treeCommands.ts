@@ -19,13 +19,13 @@ export const treeCommands: CommandGroup = {
       'print path, version, data length and child count of every znode of the subtree, separated by tabs',
     ),
     'zkw watch <connect-string> <path>': l10n.t(
-      'print the subtree and then every change, one JSON object a line with "type" and "path", until interrupted',
+      'print the subtree and then every change, one JSON object per line with "type" and "path", until interrupted',
     ),
   },
   options: ENSEMBLE_OPTIONS,
   optionHelp: ENSEMBLE_HELP,
   environment: {
-    ZKW_AUTH: l10n.t('digest credentials as user:password; several on a line each'),
+    ZKW_AUTH: l10n.t('digest credentials as user:password; one per line if there are several'),
     ZKW_SASL: l10n.t('user:password for SASL DIGEST-MD5; user@REALM:password with --kerberos'),
     ZKW_PASSPHRASE: l10n.t('passphrase of the private key or the PKCS#12 file'),
   },
@@ -54,7 +54,7 @@ async function printWalk(client: ZkClient, start: ZPath, pacer: Pacer): Promise<
     const { version, dataLength, numChildren } = stat ?? HIDDEN;
     await print(`${singleLine(path)}\t${version}\t${dataLength}\t${numChildren}\n`);
     if (error) {
-      complain(l10n.t('{0}: its children may not be listed ({1})', path, error.code));
+      complain(l10n.t('{0}: not allowed to list its children ({1})', path, error.code));
       result = FAILED;
     }
   }
@@ -70,7 +70,7 @@ async function printChanges(client: ZkClient, path: ZPath): Promise<number> {
       const subtree = new Subtree(model, path, show);
       client.onDidChangeState((state) => {
         if (state.kind === 'authFailed')
-          reject(new Error(l10n.t('the server refused the credentials')));
+          reject(new Error(l10n.t('the server rejected the credentials')));
         else if (state.kind === 'suspended')
           complain(
             l10n.t('connection lost, {0}', state.failure?.message ?? l10n.t('reconnecting')),

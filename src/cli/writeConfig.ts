@@ -78,12 +78,14 @@ export async function writePlanFiles(
   await write(changes.map(({ kind, path }) => `${kind}\t${path}\n`).join(''));
   const foreign = changes.filter(({ kind }) => kind === 'foreign');
   for (const { path } of foreign)
-    complain(l10n.t('{0} was not written from a plan: it is left alone', path));
+    complain(l10n.t('{0} was not generated from a plan, so it is left unchanged', path));
   for (const line of missedTexts(facts.plan)) complain(`${planPath}: ${line}`);
   for (const note of notes) complain(noteText(note));
   const paths = options.tls ? changes.map(({ path }) => path) : [];
   if (options.tls && ![...(await readAll(folder, paths)).values()].some(hasTlsKeys)) {
-    complain(l10n.t('--tls is for new files: servers that run take TLS in several restarts'));
+    complain(
+      l10n.t('--tls is for new files: switching running servers to TLS takes several restarts'),
+    );
   }
   return foreign.length > 0 ? FAILED : 0;
 }
@@ -96,13 +98,13 @@ async function writeOptions(
   const planFile = basename(planPath);
   const ensemble = name ?? nameFrom(planFile.replace(/\.zkplan\.json$/, ''));
   if (!isName(ensemble)) {
-    throw new UsageError(l10n.t('--name takes up to 40 lower-case letters, digits and hyphens'));
+    throw new UsageError(l10n.t('--name takes up to 40 lowercase letters, digits and hyphens'));
   }
   const { voters, observers } = computed.shape.shape;
   const names = hostsIn(hosts);
   if (names === undefined || names.length > voters + observers) {
     throw new UsageError(
-      l10n.t('--hosts takes {0} names or addresses, with commas', voters + observers),
+      l10n.t('--hosts takes {0} names or addresses, separated by commas', voters + observers),
     );
   }
   return {
@@ -141,7 +143,7 @@ async function printDifferences(
     ({ path, kind }) => kind !== 'foreign' && (areNamed || texts.has(path)),
   );
   if (found.length === 0) {
-    complain(l10n.t('{0} has no files of a plan', folder));
+    complain(l10n.t('{0} has no files generated from a plan', folder));
     return USAGE;
   }
   let code = 0;
@@ -176,14 +178,14 @@ async function readAll(folder: string, paths: readonly string[]): Promise<Map<st
   for (const path of paths) {
     if (await leavesFolder(folder, path, realPathWith({ realpath, lstat }))) {
       throw new Error(
-        l10n.t('{0} leads out of {1} by a symbolic link; nothing was written', path, folder),
+        l10n.t('{0} points outside {1} through a symbolic link; nothing was written', path, folder),
       );
     }
     const at = join(folder, path);
     const found = await stat(at).catch(() => undefined);
     if (found === undefined) continue;
     if (!found.isFile() || found.size > MOST_BYTES) {
-      throw new Error(l10n.t('{0} is there already and is no configuration file', path));
+      throw new Error(l10n.t('{0} already exists and is not a configuration file', path));
     }
     texts.set(path, await readFile(at, 'utf8'));
   }

@@ -10,7 +10,7 @@ export function formatCount(count: number): string {
 
 /** Three significant digits, if no other number is asked for: `0.314`, `12,300`. */
 export function short(value: number, digits = 3): string {
-  if (!Number.isFinite(value)) return l10n.t('without end');
+  if (!Number.isFinite(value)) return l10n.t('infinite');
   const rounded = Number(value.toPrecision(digits));
   return Math.abs(rounded) >= 1e4 && Math.abs(rounded) < 1e15
     ? String(rounded).replace(/(?<!\.\d*)\B(?=(\d{3})+(?!\d))/g, ',')
@@ -48,7 +48,7 @@ export const ms = (seconds: number): string => `${short(1000 * seconds)} ms`;
 
 /** A value with a unit that people read; rounding leaves null for what has no end. */
 export function valueText(value: number | null, unit: Unit, digits?: number): string {
-  if (value === null || !Number.isFinite(value)) return l10n.t('without end');
+  if (value === null || !Number.isFinite(value)) return l10n.t('infinite');
   const number = (one: number): string => short(one, digits);
   switch (unit) {
     case '1':

@@ -36,15 +36,15 @@ export function describeRefusals(refused: readonly Refusal[]): string[] {
 function describeRefusal(name: string, why: Refusal['why']): string {
   switch (why) {
     case 'exists':
-      return l10n.t('{0}: deleted and created again since.', name);
+      return l10n.t('{0}: has since been deleted and re-created.', name);
     case 'changed':
-      return l10n.t('{0}: changed since.', name);
+      return l10n.t('{0}: has since been changed.', name);
     case 'newChildren':
-      return l10n.t('{0}: has children that are not deleted.', name);
+      return l10n.t('{0}: has children that are not being deleted.', name);
     case 'gone':
-      return l10n.t('{0}: deleted since.', name);
+      return l10n.t('{0}: has since been deleted.', name);
     case 'noPermission':
-      return l10n.t('{0}: you have no permission to change it.', name);
+      return l10n.t('{0}: you don’t have permission to change it.', name);
     case 'ephemeral':
       return l10n.t('{0}: ephemeral, owned by another session.', name);
     case 'noParent':
@@ -63,14 +63,14 @@ export function describeStop({ reason, path, error }: Stop): string {
   const name = path === undefined ? l10n.t('a znode') : displayName(path);
   switch (reason) {
     case 'cancelled':
-      return l10n.t('it was cancelled');
+      return l10n.t('it was canceled');
     case 'changed':
       return l10n.t('somebody changed {0} in the meantime', name);
     case 'recreated':
-      return l10n.t('somebody deleted {0} and created it again in the meantime', name);
+      return l10n.t('somebody deleted and re-created {0} in the meantime', name);
     case 'replaced':
       return l10n.t(
-        '{0} was deleted and created again just before; the new znode was overwritten and cannot be restored',
+        '{0} had just been deleted and re-created; the new znode was overwritten and cannot be restored',
         name,
       );
     case 'newChildren':
@@ -84,7 +84,7 @@ export function describeStop({ reason, path, error }: Stop): string {
     case 'readOnly':
       return l10n.t('this connection is read-only');
     case 'quota':
-      return l10n.t('a quota on a parent of {0} is exhausted', name);
+      return l10n.t('a quota on a parent of {0} has been reached', name);
     case 'connection':
     case 'failed':
       return describeWriteError(error);

@@ -19,13 +19,13 @@ export function describeError(error: unknown, identity?: string): string {
     case 'SessionExpired':
       return l10n.t('the session expired before the server answered');
     case 'AuthFailed':
-      return l10n.t('the server refused the credentials');
+      return l10n.t('the server rejected the credentials');
     case 'Throttled':
-      return l10n.t('the server is overloaded and throttles requests');
+      return l10n.t('the server is overloaded and is throttling requests');
     case 'Closed':
       return l10n.t('the connection was closed');
     default:
-      return l10n.t('the server answered with an error: {0}', error.message);
+      return l10n.t('the server returned an error: {0}', error.message);
   }
 }
 
@@ -38,9 +38,9 @@ export function describeWriteError(error: unknown, identity?: string): string {
         ? l10n.t('you need to sign in to change this')
         : l10n.t('connected as {0}: wrong password, or no permission to change this', identity);
     case 'RequestTooLarge':
-      return l10n.t('it is larger than the server takes (jute.maxbuffer, 1 MiB unless changed)');
+      return l10n.t('it is larger than the server accepts (jute.maxbuffer, 1 MiB by default)');
     case 'QuotaExceeded':
-      return l10n.t('a quota on a parent is exhausted');
+      return l10n.t('a quota on a parent has been reached');
     case 'NotReadOnly':
       return l10n.t('this connection is read-only');
     case 'ConnectionLoss':

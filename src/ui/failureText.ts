@@ -19,7 +19,7 @@ export function describeFailure(failure: ConnectFailure): FailureText {
       return {
         reason: l10n.t('Cannot find the host “{0}”.', host),
         advice: l10n.t(
-          'Check the name and your VPN. If you use a tunnel or port forwarding, say where it starts (“addressMap”).',
+          'Check the name and your VPN. If you use a tunnel or port forwarding, set its local address (“addressMap”).',
         ),
       };
     case 'refused':
@@ -29,8 +29,8 @@ export function describeFailure(failure: ConnectFailure): FailureText {
       };
     case 'silent':
       return {
-        reason: l10n.t('{0} does not answer.', server),
-        advice: l10n.t('Check the address, your VPN and the firewalls on the way.'),
+        reason: l10n.t('{0} is not responding.', server),
+        advice: l10n.t('Check the address, your VPN, and any firewalls in between.'),
       };
     case 'otherName':
       return {
@@ -41,14 +41,14 @@ export function describeFailure(failure: ConnectFailure): FailureText {
           host,
         ),
         advice: l10n.t(
-          'Connect by a name in the certificate, or turn off the name check for this connection. Any server with a certificate from the same authority could then impersonate this one.',
+          'Connect using a name in the certificate, or turn off the name check for this connection. Any server with a certificate from the same authority could then impersonate this one.',
         ),
       };
     case 'untrusted':
       return {
         reason: l10n.t('The certificate of {0} was not issued by a trusted authority.', server),
         advice: l10n.t(
-          'Choose the file of the authority (CA) that issued it, in PEM format or as a Java key store.',
+          'Choose the certificate of the authority (CA) that issued it, as a PEM file or a Java key store.',
         ),
       };
     case 'wantsCertificate':
@@ -59,12 +59,12 @@ export function describeFailure(failure: ConnectFailure): FailureText {
     case 'speaksTls':
       return {
         reason: l10n.t('{0} seems to expect TLS.', server),
-        advice: l10n.t('Turn on TLS, or use the port without TLS.'),
+        advice: l10n.t('Turn on TLS, or use the non-TLS port.'),
       };
     case 'speaksNoTls':
       return {
         reason: l10n.t('{0} does not speak TLS.', server),
-        advice: l10n.t('Use the port for TLS (secureClientPort), or turn off TLS.'),
+        advice: l10n.t('Use the TLS port (secureClientPort), or turn off TLS.'),
       };
     case 'notServing':
       return {
@@ -88,17 +88,17 @@ export function describeFailure(failure: ConnectFailure): FailureText {
     case 'noTicket':
       return {
         reason: l10n.t('No Kerberos ticket. Run kinit.'),
-        advice: l10n.t('An open connection continues as soon as there is a ticket.'),
+        advice: l10n.t('An open connection resumes as soon as a ticket is available.'),
       };
     case 'unknownPrincipal':
       return {
         reason: l10n.t('Kerberos does not know the server “{0}”.', host),
-        advice: l10n.t('Set the principal that it has there (“serverPrincipal”).'),
+        advice: l10n.t('Set the server’s Kerberos principal (“serverPrincipal”).'),
       };
     case 'other':
       return {
         reason: displayName(message),
-        advice: l10n.t('Check the address and the settings of the connection.'),
+        advice: l10n.t('Check the address and the connection settings.'),
       };
   }
 }

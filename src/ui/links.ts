@@ -47,21 +47,24 @@ async function openLink({ query }: vscode.Uri, { store, sessions, ui }: LinkPort
   const given = new URLSearchParams(query);
   const hosts = given.get('connect') ?? '';
   const path = parsePath(given.get('path') ?? '');
-  if (path === undefined) throw new Error(l10n.t('This link names no znode.'));
+  if (path === undefined) throw new Error(l10n.t('This link does not point to a znode.'));
   // Others may have the servers in another order, or leave out the usual port.
   const place = placeOf({ connectString: hosts });
   const profile = store.profiles.find(
     ({ connectString }) => place !== undefined && placeOf({ connectString }) === place,
   );
   if (!profile) {
-    const message = l10n.t('No connection leads to {0}. Add one, then open the link again.', hosts);
+    const message = l10n.t(
+      'There is no connection for {0}. Add one, then open the link again.',
+      hosts,
+    );
     const action = { label: l10n.t('Add Connection…'), command: Commands.connectionAdd };
     return ui.notify({ severity: 'info', message, actions: [action] });
   }
   if (!sessions.get(profile.id)) {
     const agreed = await ui.confirm({
       message: l10n.t('Connect to {0}?', profile.name),
-      detail: l10n.t('A link opens {0} there.', displayName(path)),
+      detail: l10n.t('A link wants to open {0} on this connection.', displayName(path)),
       action: l10n.t('Connect'),
     });
     if (!agreed) return;

@@ -6,7 +6,7 @@ import type { QuorumState } from '../domain/metrics/quorum';
 export function describeQuorum(sample: EnsembleSample, quorum: QuorumState): string {
   const { spare, hasQuorum, observers } = quorum;
   if (sample.members.every(isSilent)) {
-    return l10n.t('no server answers');
+    return l10n.t('no server is responding');
   }
   if (sample.members.some((member) => roleOf(member) === 'standalone')) {
     return l10n.t('single server, no redundancy');
@@ -99,20 +99,20 @@ function describeVotes(quorum: QuorumState, running: number): string {
 export function describeNeed({ groups, needed }: QuorumState): string {
   if (groups !== undefined) {
     return groups.of === 1
-      ? l10n.t('Writes wait until more than half of the weight is there again.')
+      ? l10n.t('Writes wait until more than half of the voting weight is back.')
       : l10n.t(
-          'Writes wait until {0} of {1} groups have more than half of their weight again.',
+          'Writes wait until {0} of {1} groups have more than half of their voting weight back.',
           groups.needed,
           groups.of,
         );
   }
   return needed === undefined
-    ? l10n.t('Writes wait until enough voters are there again.')
-    : l10n.t('Writes wait until {0} voters are there again.', needed);
+    ? l10n.t('Writes wait until enough voters are back.')
+    : l10n.t('Writes wait until {0} voters are running again.', needed);
 }
 
 function describeSpare(spare: number | undefined): string {
   if (spare === undefined) return l10n.t('fault tolerance unknown');
-  if (spare === 0) return l10n.t('survives no further failure');
+  if (spare === 0) return l10n.t('cannot survive another failure');
   return spare === 1 ? l10n.t('survives 1 failure') : l10n.t('survives {0} failures', spare);
 }

@@ -19,9 +19,9 @@ export function describeRole(role: ShownRole): string {
     case 'unreachable':
       return l10n.t('unreachable');
     case 'connected':
-      return l10n.t('connected, but it accepts no more connections');
+      return l10n.t('connected, but not accepting more connections');
     case 'notAsked':
-      return l10n.t('not asked');
+      return l10n.t('not queried');
     case 'unknown':
       return l10n.t('unknown role');
   }

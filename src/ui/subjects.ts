@@ -126,7 +126,7 @@ export class Subjects {
   }
 
   private nothing(): Error {
-    return new Error(l10n.t('Open a znode, or select one in the Clusters view, first.'));
+    return new Error(l10n.t('First open a znode or select one in the Clusters view.'));
   }
 }
 

@@ -24,7 +24,10 @@ export function requireWritable({ refusal }: Pick<Writer, 'refusal'>, { name }: 
   }
   if (refusal === 'readOnlyServer') {
     throw new Error(
-      l10n.t('The server of {0} has lost its ensemble and is read-only. Try again later.', name),
+      l10n.t(
+        'The server for {0} has lost contact with its ensemble and is read-only. Try again later.',
+        name,
+      ),
     );
   }
 }

@@ -153,7 +153,7 @@ function problemOfHttp(
     return new ServerCommandError('UnexpectedAnswer', message, { cause });
   }
   const message = l10n.t(
-    '{0} closed the connection without an answer; is it an AdminServer?',
+    '{0} closed the connection without responding; is it an AdminServer?',
     server,
   );
   return new ServerCommandError('NoAnswer', message, { cause });
@@ -163,7 +163,7 @@ function problemOfHttp(
 export function answerOf({ status, body }: HttpReply, server: string): Record<string, unknown> {
   if (status >= 300 && status < 400) {
     const message = l10n.t(
-      '{0} redirects (HTTP {1}), perhaps to HTTPS, which is not followed',
+      '{0} redirects (HTTP {1}), perhaps to HTTPS; redirects are not followed',
       server,
       status,
     );
@@ -173,7 +173,7 @@ export function answerOf({ status, body }: HttpReply, server: string): Record<st
   const { error } = answer;
   if (status < 300 && (error === null || error === undefined)) return answer;
   const reason = typeof error === 'string' ? excerpt(error) : `HTTP ${status}`;
-  const message = l10n.t('{0} answers: {1}', server, reason);
+  const message = l10n.t('{0} responded: {1}', server, reason);
   if (reason.includes('not currently serving requests')) {
     throw new ServerCommandError('NotServing', message);
   }
@@ -190,7 +190,7 @@ function jsonOf(body: string, status: number, server: string): Record<string, un
   } catch (error) {
     cause = error;
   }
-  const what = cause === undefined ? l10n.t('other JSON') : messageOf(cause);
+  const what = cause === undefined ? l10n.t('unexpected JSON') : messageOf(cause);
   const message = l10n.t(
     '{0} is not an AdminServer (HTTP {1}): {2}',
     server,

@@ -50,7 +50,7 @@ export async function saveSnapshot(
     })
     .catch((cause: unknown) => {
       if (cause instanceof ServerCommandError) throw cause;
-      const message = l10n.t('{0} cannot be reached. Is its AdminServer switched on?', address);
+      const message = l10n.t('{0} cannot be reached. Is its AdminServer enabled?', address);
       throw new ServerCommandError('ConnectionFailed', message, { cause });
     });
   try {
@@ -101,7 +101,7 @@ function refusal(status: number, text: string, address: string): ServerCommandEr
     case 403:
       return new ServerCommandError(
         'NotAllowed',
-        l10n.t('{0} gives snapshots only to who has all permissions on /', address),
+        l10n.t('{0} provides snapshots only to users with all permissions on /', address),
       );
     case 429:
       return new ServerCommandError(
@@ -111,17 +111,17 @@ function refusal(status: number, text: string, address: string): ServerCommandEr
     case 503:
       return new ServerCommandError(
         'Refused',
-        l10n.t('{0} has “{1}” switched off.', address, 'admin.snapshot.enabled'),
+        l10n.t('{0} has “{1}” disabled.', address, 'admin.snapshot.enabled'),
       );
     case 500:
       return new ServerCommandError(
         'Refused',
-        l10n.t('{0} could not write a snapshot. Its log says why.', address),
+        l10n.t('{0} could not write a snapshot. See its log for details.', address),
       );
     default:
       return new ServerCommandError(
         'Unsupported',
-        l10n.t('{0} gives no snapshots. ZooKeeper 3.9 and newer do.', address),
+        l10n.t('{0} does not provide snapshots. They require ZooKeeper 3.9 or later.', address),
       );
   }
 }

@@ -94,7 +94,7 @@ export function problemOf(
 ): ServerCommandError | undefined {
   if (text === '') {
     const message = l10n.t(
-      '{0} closed the connection without an answer to {1}: {2}',
+      '{0} closed the connection without responding to {1}: {2}',
       server,
       word,
       TOO_MANY_CONNECTIONS,
@@ -114,7 +114,7 @@ export function problemOf(
   }
   if (NOT_SERVING.test(sentence)) {
     const message = l10n.t(
-      '{0} is running, but not serving clients: it is starting, has no quorum, or is a leader that leaves clients to others',
+      '{0} is running but not serving clients: it is starting, has no quorum, or is a leader that does not accept clients',
       server,
     );
     return new ServerCommandError('NotServing', message);
@@ -124,7 +124,7 @@ export function problemOf(
     return new ServerCommandError('UnexpectedAnswer', message);
   }
   if (text.startsWith('HTTP/')) {
-    const message = l10n.t('{0} speaks HTTP, it is not a ZooKeeper client port', server);
+    const message = l10n.t('{0} speaks HTTP; it is not a ZooKeeper client port', server);
     return new ServerCommandError('UnexpectedAnswer', message);
   }
   if (word === 'ruok' && text.trim() !== 'imok') {

@@ -127,7 +127,7 @@ function unless(code: 'NodeExists' | 'NoNode') {
 function nested(path: string, other: string): ZkError {
   return new ZkError(
     'BadArguments',
-    l10n.t('{0} has a quota already, and quotas cannot be nested', other),
+    l10n.t('{0} already has a quota, and quotas cannot be nested', other),
     path,
   );
 }

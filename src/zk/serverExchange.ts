@@ -34,7 +34,7 @@ export async function exchange<T>(
   const { timeoutMs = DEFAULT_TIMEOUT_MS, signal } = options;
   signal?.throwIfAborted();
   const over = new AbortController();
-  const late = l10n.t('{0} did not answer in {1} ms', formatHost(server), timeoutMs);
+  const late = l10n.t('{0} did not respond within {1} ms', formatHost(server), timeoutMs);
   const timer = setTimeout(
     () => over.abort(new ServerCommandError('Timeout', late)),
     Math.min(timeoutMs, 2 ** 31 - 1),
@@ -74,7 +74,7 @@ async function open(
     if (isHangUp(cause)) throw lost(cause);
     if (cause instanceof AddressRefused) {
       const message = l10n.t(
-        '{0} was not asked, because only other servers mention it',
+        '{0} was not queried because only other servers mention it',
         formatHost(server),
       );
       throw new ServerCommandError('NotAsked', message, { cause });
@@ -91,7 +91,7 @@ function describeFailure(server: HostPort, cause: unknown): string {
     return l10n.t('{0} cannot be reached: {1}', address, messageOf(cause));
   }
   return l10n.t(
-    '{0} cannot be reached: no host with this name is known here. If it is behind a tunnel or port forwarding, add {1} to "addressMap" in the settings of the connection.',
+    '{0} cannot be reached: the host name cannot be resolved from here. If it is behind a tunnel or port forwarding, add {1} to "addressMap" in the connection settings.',
     address,
     `"${address}": "127.0.0.1:<port>"`,
   );
@@ -110,7 +110,7 @@ export async function collect(
       if (needed > maxBytes) {
         throw new ServerCommandError(
           'TooLarge',
-          l10n.t('the answer is longer than {0} bytes', maxBytes),
+          l10n.t('the response is longer than {0} bytes', maxBytes),
         );
       }
       if (needed > buffer.length) {
@@ -129,12 +129,16 @@ export async function collect(
 
 export function lost(cause: unknown): ServerCommandError {
   if (isHangUp(cause)) {
-    return new ServerCommandError('NoAnswer', l10n.t('the server hung up at once'), {
-      cause,
-    });
+    return new ServerCommandError(
+      'NoAnswer',
+      l10n.t('the server closed the connection immediately'),
+      {
+        cause,
+      },
+    );
   }
   const message = l10n.t(
-    'the connection was lost in the middle of the answer: {0}',
+    'the connection was lost in the middle of the response: {0}',
     messageOf(cause),
   );
   return new ServerCommandError('ConnectionFailed', message, { cause });

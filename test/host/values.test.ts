@@ -169,7 +169,7 @@ describe('values', () => {
     await zookeeper.kazoo.create('/bomb', gzipSync(new Uint8Array(17 * 1024 * 1024)));
     const document = await open('/bomb');
     assert.match(document.getText(), /^00000000 {2}1f 8b 08/);
-    assert.ok((await lensesOf(document)).includes('Shown as stored: gzip of more than 16 MiB'));
+    assert.ok((await lensesOf(document)).includes('Shown as stored: gzip data larger than 16 MiB'));
   });
 
   it('are shown formatted beside, and stay as they are', async () => {

@@ -289,7 +289,7 @@ describe('access lists', () => {
     await acl(at(session, '/lock'), new ScriptedUser(...toRead, 'yes'));
     // And then there is no way back for us.
     const again = new ScriptedUser({
-      pick: 'Changing it requires the permission admin, which this connection does not have.',
+      pick: 'Changing it requires the admin permission, which this connection does not have.',
     });
     await acl(at(session, '/lock'), again);
     again.finish();

@@ -47,7 +47,7 @@ function open(user: ScriptedUser): DataFolders {
       hold: ({ id }, secret) => void logins.set(id, secret.logins),
       remove: (id) => Promise.resolve(void logins.delete(id)),
     },
-    texts: { '{0} is cut off after {1}.': '{0} endet nach {1}.' },
+    texts: { '{0} is truncated after {1}.': '{0} endet nach {1}.' },
     ui: user,
     log: silentLogger,
     showProgress: () => {},

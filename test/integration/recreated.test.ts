@@ -96,7 +96,7 @@ test('a save says so, and keeps no value that it did not overwrite', async () =>
   await editing.make('/saved=old');
   before = recreate;
   expect(await save(path('/saved'), 'mine')).toMatchObject({ kind: 'written' });
-  expect(told).toEqual(['/saved was deleted and created again just before you saved it.']);
+  expect(told).toEqual(['/saved was deleted and re-created just before you saved it.']);
   expect(await editing.plan()).toMatchObject(notUndone('/saved'));
 });
 

@@ -73,7 +73,7 @@ describe('zkw', () => {
     expect(await zkwHere(['walk', `${server.connectString}/app/config`, '/private'])).toEqual({
       code: 1,
       stdout: '/private\t0\t1\t0\n',
-      stderr: 'zkw: /private: its children may not be listed (NoAuth)\n',
+      stderr: 'zkw: /private: not allowed to list its children (NoAuth)\n',
     });
   });
 

@@ -293,7 +293,7 @@ describe('zkw identify', () => {
     expect(few.stdout.trim().split('\n').length).toBeGreaterThan(1);
     expect(few.stderr).toMatch(/where the key .* is would tell more\n$/);
     const unknown = await zkwWith('a\tnobody\n', identify);
-    expect(unknown.stderr).toBe('zkw: line 1: nobody is none of the servers\n');
+    expect(unknown.stderr).toBe('zkw: line 1: nobody is not one of the servers\n');
   });
 });
 

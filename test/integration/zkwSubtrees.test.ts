@@ -143,7 +143,7 @@ describe('zkw export, diff and import', () => {
     const all = ['import', source, address, '/app', '--overwrite', '--delete'];
     const planned = await zkw(all);
     expect(planned.stdout).toBe('+\t/app/empty\n-\t/app/new/deep\n~\t/app/text\n');
-    expect(planned.stderr).toBe('zkw: /app/new stays as it is: znodes below it stay\n');
+    expect(planned.stderr).toBe('zkw: /app/new is left unchanged: znodes remain below it\n');
     await zkw([...all, '--apply', '--confirm', address]);
     expect(String((await kazoo.get('/app/text')).data)).toBe('a=1\nb=2\n');
     expect((await client.getChildren(path('/app/new'))).names).toEqual(['live']);
@@ -168,7 +168,7 @@ describe('zkw export, diff and import', () => {
     await client.setAcl(path('/app/own'), closed, 0);
     const source = join(folder, 'part.yaml');
     const exported = await zkw(['export', address, '/app', '--output', source]);
-    expect(exported).toMatchObject({ code: 1, stderr: 'zkw: Unreadable, left out: 1.\n' });
+    expect(exported).toMatchObject({ code: 1, stderr: 'zkw: Skipped (unreadable): 1.\n' });
     await client.setAcl(path('/app/own'), OPEN_ACL, 1);
     await kazoo.delete('/app/secret');
     const { stdout, stderr } = await zkw(['import', source, address, '/app']);
@@ -204,7 +204,7 @@ describe('zkw export, diff and import', () => {
     const { code, stderr } = await zkw([name, ...more()]);
     await client.setAcl(path('/app/own'), OPEN_ACL, 1);
     expect(code).toBe(1);
-    expect(stderr).toContain('zkw: /app/own: its children may not be listed (NoAuth)\n');
+    expect(stderr).toContain('zkw: /app/own: not allowed to list its children (NoAuth)\n');
   });
 
   it('imports all, though its reader has gone', async () => {

@@ -5,7 +5,7 @@ import { createNodeClient } from '../../src/zk/nodeClient';
 const USAGE = `node dist/test/sample/main.js <connect string> [--members | --churn]
   Loads the sample data into a ZooKeeper; what exists already stays as it is.
   --members   then holds the sessions of services, locks and elections until it is stopped
-  --churn     the same, and members come and go, locks are passed on, configs change
+  --churn     like --sample, but members come and go, locks change hands, and configs change
   --seed=N    another course of events`;
 
 /** Ephemerals of a member that died without a farewell go after this time. */

@@ -211,7 +211,7 @@ export const ensembles = (scene: () => Scene) =>
       await savePlan();
       await expect.poll(written).toEqual(plan);
       await writeFile(planPath(), '{');
-      await workbench.webview().getByText('This is no plan yet').waitFor();
+      await workbench.webview().getByText('This is not a valid plan yet').waitFor();
       expect(await workbench.webview().locator('.differences').count()).toBe(0);
       await workbench.openContainer();
     });
@@ -246,7 +246,7 @@ export const ensembles = (scene: () => Scene) =>
       const leader = await ensemble.leader();
       await leader.kill();
       await expect.poll(roles).toEqual(['follower', 'leader', 'unreachable']);
-      await expect.poll(quorum).toBe('quorum 2 of 3 · survives no further failure');
+      await expect.poll(quorum).toBe('quorum 2 of 3 · cannot survive another failure');
       await expect
         .poll(() => view.description('Local', leader.connectString))
         .toMatch(/^unreachable/);

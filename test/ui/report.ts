@@ -140,7 +140,7 @@ export const pictures = (scene: () => Pick<Scene, 'workbench' | 'kazoo'>) =>
       await workbench.run('Undo');
       await page().getByText('1 of 14 goals are missed').waitFor();
       await writeFile(file, sample.slice(0, -9));
-      await page().getByText('This is no plan yet').waitFor();
+      await page().getByText('This is not a valid plan yet').waitFor();
       await expect.poll(() => figure('pool.servers').innerText()).toBe('15');
       await writeFile(file, sample);
       await page().getByText('All 14 goals are met').waitFor();

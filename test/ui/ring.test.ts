@@ -222,9 +222,9 @@ describe('rings', () => {
     const members = { servers: [...textbook, { address: 'localhost:2184' }] };
     await writeFile(file(TEXTBOOK), JSON.stringify({ note: 'kept', members }, null, 1));
     await expect.poll(names).toHaveLength(4);
-    await workbench.page.getByRole('button', { name: 'Show Text of Ring' }).click();
+    await workbench.page.getByRole('button', { name: 'Show Ring as Text' }).click();
     await expect.poll(() => workbench.editorText()).toContain('"note": "kept"');
-    await workbench.page.getByRole('button', { name: 'Show Ring of Text' }).click();
+    await workbench.page.getByRole('button', { name: 'Show as Ring' }).click();
     await expect.poll(names).toHaveLength(4);
     const broken = '{ "members": { "servers": [';
     await writeFile(file(TEXTBOOK), broken);

@@ -238,7 +238,7 @@ export const subtrees = (scene: () => Scene) =>
       const { sideBar } = workbench;
       const config = await sideBar.rowByPath('Local', 'config');
       await workbench.contextMenu(config, 'Subtree', 'Fork into Sandbox');
-      await workbench.notifications.find('The sandbox has /config as in Local.');
+      await workbench.notifications.find('The sandbox now has a copy of /config from Local.');
       await sideBar.expand('Sandbox', 'config');
       await expect.poll(() => sideBar.childrenOf('Sandbox', 'config')).toContain('search');
       await kazoo.set('/config/search', 'off');
@@ -246,7 +246,7 @@ export const subtrees = (scene: () => Scene) =>
       const question = await Dialog.find(workbench.page);
       expect(await question.text()).toContain('Overwrite 1 znode in the sandbox?');
       await question.press('Overwrite');
-      await workbench.notifications.find('Changed there: 1 znode.');
+      await workbench.notifications.find('Changed in the sandbox: 1 znode.');
     });
 
     it('finds out who deleted a subtree, and brings it back', async () => {

@@ -293,7 +293,7 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
       await quickInput.fill('/services/web/server-1/');
       await expect.poll(options).toEqual(['/services/web/server-1 has no children']);
       await quickInput.fill('services');
-      await expect.poll(options).toEqual(['a path starts with /']);
+      await expect.poll(options).toEqual(['a path must start with /']);
       await quickInput.fill('/ser');
       await expect.poll(options).toEqual(['/services']);
       await quickInput.fill('/wide/item-000810');

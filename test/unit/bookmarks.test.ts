@@ -115,7 +115,7 @@ describe('going to a bookmark', () => {
 
   it.each([
     ['open', '/there', true, undefined],
-    ['open', '/missing', false, '/missing does not exist on Prod now.'],
+    ['open', '/missing', false, '/missing does not currently exist on Prod.'],
     ['closed', '/there', true, undefined], // it is connected for that
     ['down', '/there', false, undefined], // connecting has told why
     ['gone', '/there', false, 'This window has no connection gone.'],

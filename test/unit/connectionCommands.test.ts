@@ -580,8 +580,8 @@ describe('edit, duplicate and remove', () => {
     await editor.edit(team.profile('team'));
     await editor.remove(team.profile('team'));
     expect(user.notices.map(({ message }) => message)).toEqual([
-      'team is defined in the settings of this workspace. Change it there.',
-      'team is defined in the settings of this workspace. Change it there.',
+      'team is defined in the workspace settings. Change it there.',
+      'team is defined in the workspace settings. Change it there.',
     ]);
     expect(team.settings.user).toEqual([]);
   });

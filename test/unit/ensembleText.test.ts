@@ -31,10 +31,10 @@ const ONE: VoteRule = { groups: [[1, 2, 3]], weights: new Map() };
 describe('rows of the Ensemble view', () => {
   it.each([
     [[leader, follower, third], 'quorum 3 of 3 · survives 1 failure'],
-    [[leader, follower, unreachable('s3')], 'quorum 2 of 3 · survives no further failure'],
+    [[leader, follower, unreachable('s3')], 'quorum 2 of 3 · cannot survive another failure'],
     [[unreachable('s1'), follower, unreachable('s3')], 'quorum 2 of 3 · fault tolerance unknown'],
-    [[unreachable('s1')], 'no server answers'],
-    [[notAsked('s1'), unreachable('s2')], 'no server answers'],
+    [[unreachable('s1')], 'no server is responding'],
+    [[notAsked('s1'), unreachable('s2')], 'no server is responding'],
     [[answered('s1', 'standalone')], 'single server, no redundancy'],
     [
       [leader, follower, third, answered('s4', 'observer')],
@@ -52,10 +52,10 @@ describe('rows of the Ensemble view', () => {
   it.each([
     ['unreadable', [leader, follower, third], 'quorum 3 of 3 · fault tolerance unknown'],
     ['unreadable', [electing('s2'), unreachable('s1')], 'no quorum: 1 of 2'],
-    [ROWS, [leader, follower, third], 'quorum in 2 of 3 groups · survives no further failure'],
+    [ROWS, [leader, follower, third], 'quorum in 2 of 3 groups · cannot survive another failure'],
     [ROWS, [electing('s1'), unreachable('s2')], 'no quorum: 0 of 3 groups, 2 needed'],
     [ONE, [leader, follower, third], 'quorum 3 of 3 · survives 1 failure'],
-    [ONE, [unreachable('s1'), follower, third], 'quorum 2 of 3 · survives no further failure'],
+    [ONE, [unreachable('s1'), follower, third], 'quorum 2 of 3 · cannot survive another failure'],
   ] as const)('say how it stands where votes don’t count alike: %#', (votes, members, expected) => {
     const sample = { ...ensembleOf(...members), votes };
     expect(describeQuorum(sample, quorumOf(sample))).toBe(expected);

@@ -34,14 +34,17 @@ describe('what an editor says above a value', () => {
     [show('a\rb'), /^Read-only: its lines end with carriage returns/],
     [
       show('a', { chain: ['gzip'] }),
-      'Read-only: the data does not match the setting values.decoders: not gzip, or damaged',
+      'Read-only: the data does not match the values.decoders setting: not gzip, or corrupted',
     ],
     [
       show('ä', { charset: 'us-ascii' }),
-      'Read-only: the data does not match the setting values.decoders: invalid us-ascii',
+      'Read-only: the data does not match the values.decoders setting: invalid us-ascii',
     ],
-    [show(gzipSync('abc').subarray(0, 15)), 'Shown as stored: not gzip, or damaged'],
-    [show(gzipSync(new Uint8Array(17 * 1024 * 1024))), 'Shown as stored: gzip of more than 16 MiB'],
+    [show(gzipSync('abc').subarray(0, 15)), 'Shown as stored: not gzip, or corrupted'],
+    [
+      show(gzipSync(new Uint8Array(17 * 1024 * 1024))),
+      'Shown as stored: gzip data larger than 16 MiB',
+    ],
   ])('why it is read-only: %#', (shown, expected) => {
     const reason = describeReadOnly(shown);
     if (expected instanceof RegExp) expect(reason).toMatch(expected);

@@ -164,9 +164,9 @@ it('what a plan says to a slip of the unit is the range, as people write it', ()
   const problems = readPlan({ version: 2, uses, pool, ownLoad: { sessions: -1 } });
   expect(isProblems(problems) && problems.map(({ message }) => message)).toEqual(
     expect.arrayContaining([
-      'uses.database.datasetBytes is 20. Expected: a number from 1000000 (1 MB) up.',
+      'uses.database.datasetBytes is 20. Expected: a number of at least 1000000 (1 MB).',
       'pool.utilisationGoal is 60. Expected: a number from 0.01 (1 %) to 0.99 (99 %).',
-      'pool.instanceTypes[0].memoryBytes is 64. Expected: a number from 16777216 (16 MiB) up.',
+      'pool.instanceTypes[0].memoryBytes is 64. Expected: a number of at least 16777216 (16 MiB).',
       'ownLoad.sessions is -1. Expected: a whole number from 0 to 10000000 (10M).',
     ]),
   );

@@ -48,6 +48,6 @@ const unreadable = (path: string, what: string): Problem[] => [
   problem(
     'unreadable',
     path,
-    l10n.t('{0} The voters cannot be counted. Correct it, or move the file away.', what),
+    l10n.t('{0} The voters cannot be counted. Fix the file, or move it elsewhere.', what),
   ),
 ];

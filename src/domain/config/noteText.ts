@@ -6,11 +6,11 @@ import type { WriteNote } from './written';
 export function noteText(note: WriteNote): string {
   const { path } = note;
   if (note.kind === 'listKept') {
-    return l10n.t('{0} has groups or weights: its list of servers stays as it is.', path);
+    return l10n.t('{0} has groups or weights: its server list is left unchanged.', path);
   }
   if (note.kind === 'listChanged') {
     return l10n.t(
-      '{0} has other servers than before: change them one at a time, by the runbook in PLAN.md.',
+      '{0} has different servers than before: change them one at a time, following the runbook in PLAN.md.',
       path,
     );
   }
@@ -19,18 +19,18 @@ export function noteText(note: WriteNote): string {
     ...(startsAnew(note)
       ? [
           l10n.t(
-            'Stop the one server that has the data before {0} is applied, so that both start with the list of two.',
+            'Before applying {0}, stop the one server that has the data, so that both start with the two-server list.',
             path,
           ),
         ]
       : []),
     voters === planned
       ? l10n.t(
-          '{0} goes from {1} to {2} voters: apply it only where the file with {1} was applied and all are in sync.',
+          '{0} goes from {1} to {2} voters: apply it only after the file with {1} has been applied and all servers are in sync.',
           ...[path, before, voters],
         )
       : l10n.t(
-          '{0} has {1} voters on the way to {2}, since two at once could elect two leaders: apply it, wait until all are in sync, then write the files again.',
+          '{0} has {1} voters as a step toward {2}, since changing two at once could elect two leaders: apply it, wait until all servers are in sync, then write the files again.',
           path,
           voters,
           planned,
@@ -38,7 +38,7 @@ export function noteText(note: WriteNote): string {
     ...(voters < before
       ? [
           l10n.t(
-            'The removed server keeps its volumes or claims, and compose ends it with --remove-orphans.',
+            'The removed server keeps its volumes or claims; compose stops it with --remove-orphans.',
           ),
         ]
       : []),

@@ -136,7 +136,10 @@ function serverProblems({ program, maxWeight }: PoolProgram) {
       add('pool.serverName', l10n.t('The name of server {0} cannot be written.', i + 1));
     }
     if (!Number.isInteger(weight) || weight > maxWeight) {
-      add('pool.weight', l10n.t('{0} takes only whole weights up to {1}.', program, maxWeight));
+      add(
+        'pool.weight',
+        l10n.t('{0} takes only whole-number weights up to {1}.', program, maxWeight),
+      );
     }
     return problems;
   };

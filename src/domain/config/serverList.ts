@@ -55,7 +55,7 @@ export function serverList(existing: Existing): ServerList | Problem[] {
   const [both] = isDynamic ? inCfg : [];
   if (both !== undefined) {
     const message = l10n.t(
-      'line {0} has {1} beside dynamicConfigFile, which ZooKeeper refuses. Keep it only in {2}.',
+      'line {0} has {1} alongside dynamicConfigFile, which ZooKeeper rejects. Keep it only in {2}.',
       both.line + 1,
       both.key,
       dynamicFile,
@@ -117,7 +117,7 @@ const notBeside = (): Problem[] => [
     'missing',
     'zoo.cfg',
     l10n.t(
-      'the file that its dynamicConfigFile names is not in the same folder. Copy it there from a server, so that the servers are known.',
+      'the file named by its dynamicConfigFile is not in the same folder. Copy it there from a server, so that the server list can be read.',
     ),
   ),
 ];

@@ -105,9 +105,9 @@ function outstandingReason(facts: PlanFacts): string {
   const needed = missedGoal(facts, 'limit.outstanding')?.remedy?.value;
   const [rate, write] = [short(shape.reads + load.writes), ms(shape.write.total)];
   return needed === undefined
-    ? l10n.t('for all servers together; {0} operations/s, a write takes {1}', rate, write)
+    ? l10n.t('across all servers; {0} operations/s, a write takes {1}', rate, write)
     : l10n.t(
-        'for all servers together; {0} operations/s, a write takes {1}, which needs at least {2}: clients will be slowed down',
+        'across all servers; {0} operations/s, a write takes {1}, which needs at least {2}: clients will be throttled',
         rate,
         write,
         short(needed, 6),
@@ -131,7 +131,7 @@ export function diskKeys(facts: PlanFacts): ConfigKey[] {
       key: 'snapCount',
       value: sizing.snapCount,
       reason: l10n.t(
-        'transactions; a snapshot of {0} is written after 0.5 to 1 times as many',
+        'transactions; a snapshot of {0} is written after 0.5 to 1 times this number',
         bytes(sizing.snapshotBytes),
       ),
     },
@@ -139,7 +139,7 @@ export function diskKeys(facts: PlanFacts): ConfigKey[] {
       key: 'preAllocSize',
       value: Math.ceil(ensemble.preAllocBytes / 1024),
       reason: l10n.t(
-        'in KiB, by which a log file grows; {0} of log per day',
+        'in KiB, the amount a log file grows at a time; {0} of log per day',
         bytes(sizing.disk.logBytesPerDay),
       ),
     },
@@ -152,7 +152,7 @@ export function diskKeys(facts: PlanFacts): ConfigKey[] {
       key: 'autopurge.snapRetainCount',
       value: ensemble.snapshotsKept,
       reason: l10n.t(
-        'snapshots to keep, with their logs; {0} of disk in all',
+        'snapshots to keep, with their logs; {0} of disk in total',
         bytes(sizing.disk.neededBytes),
       ),
     },

@@ -19,7 +19,7 @@ export function dashboardStrings() {
     hide: l10n.t('Show or hide {0}'),
     planned: l10n.t('planned'),
     limit: l10n.t('limit {0}'),
-    probe: l10n.t('{0}: arrow keys go from sample to sample'),
+    probe: l10n.t('{0}: use the arrow keys to move between samples'),
     unknown: l10n.t('unknown'),
     noValues: l10n.t('no values'),
     incomplete: l10n.t('{0} (incomplete)'),
@@ -28,7 +28,7 @@ export function dashboardStrings() {
     noEvents: l10n.t('Nothing has happened since this was opened.'),
     percentiles: l10n.t('Percentiles'),
     percentilesHint: l10n.t(
-      'Reported by the servers since their start or last reset, not for the last hour.',
+      'Reported by the servers since they started or were last reset, not for the last hour.',
     ),
     latest: l10n.t('Latest values'),
     at: l10n.t('At {0}'),

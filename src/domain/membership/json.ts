@@ -13,7 +13,7 @@ export function readObject(data: Uint8Array | undefined): JsonObject | string {
   if (data === undefined) return l10n.t('its data was not read');
   if (data.length === 0) return l10n.t('no data');
   if (data.length > MAX_BYTES)
-    return l10n.t('its {0} bytes of data are too many to read as JSON', data.length);
+    return l10n.t('its data ({0} bytes) is too large to read as JSON', data.length);
   if (isGzip(data)) return l10n.t('its data is compressed');
   const text = decodeUtf8(data);
   if (text === undefined) return l10n.t('its data is not text');

@@ -72,7 +72,7 @@ export function memberOf(draft: Draft, child: ChildInput): [Member, string | und
     child: child.name,
   };
   const isWrong = weight === undefined && draft.weight !== undefined && draft.weight !== null;
-  return [member, isWrong ? l10n.t('its weight is not a number, 0 or more') : undefined];
+  return [member, isWrong ? l10n.t('its weight is not a number of 0 or more') : undefined];
 }
 
 function weightOf(raw: unknown): number | undefined {

@@ -27,7 +27,7 @@ export function parseProvider({ name }: ChildInput): Draft | string {
   const [, v6, host, port] = URL.exec(url) ?? [];
   if (port === undefined) return l10n.t('not a URL with host and port');
   const address = addressOf(v6 ?? host, port);
-  if (address === undefined) return l10n.t('host and port of its URL cannot be used');
+  if (address === undefined) return l10n.t('the host and port in its URL cannot be used');
   const isOff = parameter(url, 'disabled') === 'true' || parameter(url, 'enabled') === 'false';
   return { address, weight: parameter(url, 'weight'), state: isOff ? 'down' : undefined };
 }

@@ -83,7 +83,7 @@ function rulesOf({ name, data }: ChildInput, report: Report): Rule[] {
   const object = readObject(data);
   const vector = typeof object === 'string' ? object : field(object, 'vector');
   if (!Array.isArray(vector)) {
-    report(name, typeof vector === 'string' ? vector : l10n.t('no list "vector"'));
+    report(name, typeof vector === 'string' ? vector : l10n.t('no "vector" list'));
     return [];
   }
   const rules = vector.flatMap((item: unknown) => {

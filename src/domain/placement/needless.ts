@@ -52,8 +52,10 @@ function keptIds(before: Placement, after: Placement): Cure | undefined {
   const ids = servers.map((server) => `${nameOf(server)} id ${server.id}`);
   return {
     moved: movement(before, kept).moved,
-    cause: l10n.t('HAProxy hashes ids, and numbers servers without one by their place.'),
-    cure: l10n.t('Write the ids that they have had: {0}.', listed(ids)),
+    cause: l10n.t(
+      'HAProxy hashes server ids, and numbers servers without an id by their position.',
+    ),
+    cure: l10n.t('Specify the ids they had before: {0}.', listed(ids)),
   };
 }
 
@@ -70,10 +72,10 @@ function keptSize(before: Placement, after: Placement): Cure | undefined {
   return {
     moved: movement(before, kept).moved,
     cause: l10n.t(
-      'All servers share {0}, so each has other points when their number changes.',
+      'All servers share {0}, so each gets different points when the number of servers changes.',
       name,
     ),
-    cure: l10n.t('Change {0} along with it, to {1}.', name, fitting),
+    cure: l10n.t('Change {0} to {1} at the same time.', name, fitting),
   };
 }
 
@@ -116,8 +118,8 @@ function consistent(before: Placement, after: Placement): Cure | undefined {
   if (!from || !to || isProblems(from) || isProblems(to)) return undefined;
   return {
     moved: movement(from, to).moved,
-    cause: l10n.t('{0} divides all keys anew when servers change.', after.preset.title),
-    cure: l10n.t('Use {0}: nearly all keys move once, and few later.', preset.title),
+    cause: l10n.t('{0} redistributes all keys when servers change.', after.preset.title),
+    cure: l10n.t('Use {0}: nearly all keys move once, but few after that.', preset.title),
   };
 }
 

@@ -20,7 +20,7 @@ export function parseAssignment(
   const list = isEntry(value) ? value[kind] : undefined;
   if (!Array.isArray(list) || list.length === 0) {
     return [
-      problem('assignment.shape', l10n.t('The assignment needs a list "{0}".', kind), 'assignment'),
+      problem('assignment.shape', l10n.t('The assignment needs a "{0}" list.', kind), 'assignment'),
     ];
   }
   if (list.length > MAX_ENTRIES) {
@@ -52,7 +52,7 @@ const checks: Record<AssignmentKind, (entry: unknown, slots: number) => string |
     const isSlot = (slot: unknown): slot is number =>
       typeof slot === 'number' && Number.isInteger(slot) && slot >= 0 && slot < slots;
     if (!isSlot(from) || !isSlot(to) || from > to) {
-      return l10n.t('"from" and "to" must be slots from 0 to {0}, in this order.', slots - 1);
+      return l10n.t('"from" and "to" must be slots from 0 to {0}, in that order.', slots - 1);
     }
     return isName(owner) ? undefined : l10n.t('"owner" must be the address or name of a server.');
   },
@@ -66,7 +66,7 @@ const checks: Record<AssignmentKind, (entry: unknown, slots: number) => string |
       typeof bound === 'string' && /^[0-9a-f]{1,8}$/i.test(bound);
     if (!isBound(from) || !isBound(to) || (parseInt(from, 16) | 0) > (parseInt(to, 16) | 0)) {
       return l10n.t(
-        '"from" and "to" must be signed hexadecimal numbers in this order, such as 80000000 and ffffffff.',
+        '"from" and "to" must be signed hexadecimal numbers in that order, such as 80000000 and ffffffff.',
       );
     }
     if (!isName(name)) return l10n.t('"name" must be the name of the shard.');
@@ -78,7 +78,7 @@ const checks: Record<AssignmentKind, (entry: unknown, slots: number) => string |
       typeof token === 'string' &&
       /^-?\d{1,19}$/.test(token) &&
       BigInt.asIntN(64, BigInt(token)) === BigInt(token);
-    if (!isToken) return l10n.t('"token" must be a signed 64-bit number as text.');
+    if (!isToken) return l10n.t('"token" must be a signed 64-bit number written as a string.');
     return isName(owner) ? undefined : l10n.t('"owner" must be the address or name of a server.');
   },
 };

@@ -56,7 +56,7 @@ function wrongType({ name, default: value }: OptionSpec): string {
     case 'boolean':
       return l10n.t('"{0}" must be true or false.', name);
     default:
-      return l10n.t('"{0}" must be a text.', name);
+      return l10n.t('"{0}" must be a string.', name);
   }
 }
 
@@ -67,12 +67,12 @@ export function serverProblems(
 ): Problem[] {
   if (servers.length === 0 && preset.assignment === undefined) {
     return [
-      { code: 'servers.none', message: l10n.t('Name at least one server.'), where: 'servers' },
+      { code: 'servers.none', message: l10n.t('Specify at least one server.'), where: 'servers' },
     ];
   }
   if (servers.length > MAX_SERVERS) {
     const message = l10n.t(
-      'At most {0} servers can be placed; these are {1}.',
+      'At most {0} servers can be placed; there are {1}.',
       MAX_SERVERS,
       servers.length,
     );
@@ -108,7 +108,7 @@ export function serverProblems(
       add('server.weight', message, `${where}.weight`);
     } else if (wholeWeights && !Number.isInteger(weight)) {
       const message = l10n.t(
-        '{0} takes whole weights only; {1} has {2}.',
+        '{0} takes only whole-number weights; {1} has {2}.',
         preset.program,
         address,
         weight,

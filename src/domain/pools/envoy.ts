@@ -39,7 +39,7 @@ function ringOf(cluster: YamlNode): RingOrReason {
   const common = below(cluster, 'common_lb_config');
   const setting = (name: string) => below(common, name) ?? below(config, name);
   if (setting('locality_weighted_lb_config')) {
-    return { reason: l10n.t('Weights of localities are not known here.') };
+    return { reason: l10n.t('Locality weights are not supported.') };
   }
   const hashing = setting('consistent_hashing_lb_config') ?? config;
   const usesNames = below(hashing, 'use_hostname_for_hashing')?.text === 'true';
@@ -52,7 +52,7 @@ function ringOf(cluster: YamlNode): RingOrReason {
   );
   const warnings = [
     factor !== '0' &&
-      l10n.t('hash_balance_factor {0} passes keys of a full server on to others.', factor),
+      l10n.t('hash_balance_factor {0} passes keys from a full server on to others.', factor),
     resolved !== undefined &&
       l10n.t('Envoy hashes the address that {0} resolves to, not the name.', resolved.address),
   ];

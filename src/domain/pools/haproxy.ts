@@ -134,7 +134,7 @@ function ringOf({ balance, hashType, balanceFactor, hashKey, servers }: Backend)
   const reason = reasonOf(key);
   if (reason !== undefined) return { reason };
   if (hashKey !== 'id') {
-    return { reason: l10n.t('hash-key {0} is not known here, only id.', hashKey) };
+    return { reason: l10n.t('hash-key {0} is not supported, only id.', hashKey) };
   }
   const [method, hash, modifier] = hashType;
   return {
@@ -149,7 +149,7 @@ function ringOf({ balance, hashType, balanceFactor, hashKey, servers }: Backend)
         ? []
         : [
             l10n.t(
-              'hash-balance-factor {0} passes keys of a full server on to the next.',
+              'hash-balance-factor {0} passes keys from a full server on to the next.',
               balanceFactor,
             ),
           ],
@@ -164,9 +164,9 @@ function reasonOf(balance: string): string | undefined {
     return undefined;
   }
   if (/^(?:uri|hdr)\b/.test(balance)) {
-    return l10n.t('balance {0} hashes only a part of the key.', balance);
+    return l10n.t('balance {0} hashes only part of the key.', balance);
   }
   return balance === 'source'
-    ? l10n.t('balance source hashes the addresses of clients.')
+    ? l10n.t('balance source hashes client addresses.')
     : l10n.t('balance {0} gives keys no fixed server.', balance);
 }

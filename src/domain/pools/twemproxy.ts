@@ -33,7 +33,7 @@ function ringOf(pool: YamlNode, list: readonly YamlNode[]): RingOrReason {
     servers,
     warnings:
       below(pool, 'auto_eject_hosts')?.text === 'true'
-        ? [l10n.t('auto_eject_hosts moves the keys of a server while it does not answer.')]
+        ? [l10n.t("auto_eject_hosts moves a server's keys while it is not responding.")]
         : [],
   };
 }

@@ -87,7 +87,7 @@ export function parseKeySource(value: unknown, report: Report = ignore): RingKey
       report(
         'keys.list',
         l10n.t(
-          'Only the first {0} listed keys are used. For more, name a "file".',
+          'Only the first {0} listed keys are used. For more, specify a "file".',
           MAX_LISTED_KEYS,
         ),
       );
@@ -170,7 +170,7 @@ function parseOptions(value: unknown, where: string, report: Report): Options {
   const entries = Object.entries(objectOf(value, where, report)).slice(0, MAX_OPTIONS);
   const wrong = entries.find((entry) => !isOption(entry));
   if (wrong)
-    report(`${where}.${wrong[0]}`, l10n.t('An option must be a text, a number, true or false.'));
+    report(`${where}.${wrong[0]}`, l10n.t('An option must be a string, a number, true or false.'));
   return Object.fromEntries(entries.filter(isOption)) as Options;
 }
 
@@ -208,7 +208,7 @@ function parseNumber(
 function parseText(value: unknown, where: string, report: Report): string | undefined {
   if (value === undefined || value === '') return undefined;
   if (typeof value === 'string') return cut(value);
-  report(where, l10n.t('"{0}" must be a text.', where));
+  report(where, l10n.t('"{0}" must be a string.', where));
   return undefined;
 }
 
@@ -216,7 +216,7 @@ function parseText(value: unknown, where: string, report: Report): string | unde
 function parseTexts(value: unknown, where: string, report: Report): string[] {
   if (value === undefined) return [];
   if (!Array.isArray(value) || !value.every((one) => typeof one === 'string')) {
-    report(where, l10n.t('"{0}" must be a list of texts.', where));
+    report(where, l10n.t('"{0}" must be a list of strings.', where));
   }
   const texts = Array.isArray(value) ? value.filter(isText) : [];
   return [...new Set(texts.slice(0, MAX_SERVERS).map((text) => cut(text.trim())))];

@@ -30,7 +30,7 @@ export function parseServer(value: unknown): Server | string {
 function wrongType(name: string, type: FieldType): string {
   switch (type) {
     case 'string':
-      return l10n.t('"{0}" must be a text', name);
+      return l10n.t('"{0}" must be a string', name);
     case 'number':
       return l10n.t('"{0}" must be a number', name);
     case 'boolean':

@@ -59,11 +59,11 @@ export class MergedLog {
       const at = first.zxid;
       const holders = heads.filter(({ next }) => next?.zxid === at);
       if (this.isAbandoned(at, previous, heads, holders)) {
-        this.findings.note(l10n.t('{0} was never committed and is left out.', formatZxid(at)));
+        this.findings.note(l10n.t('{0} was never committed and is skipped.', formatZxid(at)));
       } else {
         if (holders.some(({ next }) => next?.session !== first.session)) {
           this.findings.loss(
-            l10n.t('The folders disagree on {0}: are they of one ensemble?', formatZxid(at)),
+            l10n.t('The folders disagree on {0}. Are they from the same ensemble?', formatZxid(at)),
           );
         }
         yield first;
@@ -101,14 +101,14 @@ export class MergedLog {
     if (lasts.length === 1 && zxid === held) {
       findings.note(
         l10n.t(
-          'The last transactions may never have been committed: only the folders of the other servers can tell.',
+          'The last transactions may never have been committed: only the folders of the other servers can confirm them.',
         ),
       );
     }
     if (zxid > held) {
       findings.note(
         l10n.t(
-          'What came after {0} is in the logs of few servers: it may never have been committed.',
+          'Transactions after {0} are in the logs of too few servers: they may never have been committed.',
           formatZxid(held),
         ),
       );

@@ -57,7 +57,7 @@ export class Player {
     if (this.differsFrom !== undefined) {
       this.findings.loss(
         l10n.t(
-          'From {0} on the znodes differ from those of the server.',
+          'Starting at {0}, the znodes differ from those on the server.',
           formatZxid(this.differsFrom),
         ),
       );

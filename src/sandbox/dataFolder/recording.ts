@@ -64,7 +64,7 @@ export class Recording {
     );
     if (zxid !== undefined && zxid > last) {
       throw new Error(
-        l10n.t('{0} is not there yet: the last is {1}.', formatZxid(zxid), formatZxid(last)),
+        l10n.t('{0} does not exist yet: the latest is {1}.', formatZxid(zxid), formatZxid(last)),
       );
     }
     for (const isExact of [true, false]) {
@@ -75,7 +75,7 @@ export class Recording {
         const mayBeAhead = !player.isConsistent || mayHaveMore(player, file);
         if (mayBeAhead && isExact) continue;
         if (mayBeAhead && file) {
-          this.findings.loss(l10n.t('{0} may already have what came later.', file.name));
+          this.findings.loss(l10n.t('{0} may already contain later changes.', file.name));
         }
         this.log.tellUncommitted(player.zxid);
         return player;
@@ -84,7 +84,7 @@ export class Recording {
     throw new Error(
       zxid === undefined
         ? l10n.t('No snapshot can be read.')
-        : l10n.t('What was there at {0} is not certain.', formatZxid(zxid)),
+        : l10n.t('The state at {0} cannot be determined with certainty.', formatZxid(zxid)),
     );
   }
 
@@ -126,7 +126,7 @@ export class Recording {
     try {
       return await readSnapshot(file, limit);
     } catch {
-      this.findings.note(l10n.t('{0} is damaged or cut off.', file.name));
+      this.findings.note(l10n.t('{0} is damaged or truncated.', file.name));
       return undefined;
     }
   }

@@ -41,6 +41,6 @@ export function lastZxid(files: readonly DataFile[], findings: Findings): bigint
 function tellEnd({ name }: DataFile, end: LogEnd, last: bigint, findings: Findings): void {
   const zxid = formatZxid(last);
   if (end === 'empty') findings.note(l10n.t('{0} is empty.', name));
-  if (end === 'cut') findings.note(l10n.t('{0} is cut off after {1}.', name, zxid));
+  if (end === 'cut') findings.note(l10n.t('{0} is truncated after {1}.', name, zxid));
   if (end === 'damaged') findings.loss(l10n.t('{0} is damaged after {1}.', name, zxid));
 }

@@ -79,7 +79,7 @@ export function prepare(
     [AssistantTools.listZnodes]: l10n.t('List the znodes below {0}', shown),
     [AssistantTools.readZnode]: l10n.t('Read {0}', shown),
     [AssistantTools.findZnodes]: l10n.t('Search {0} and below', shown),
-    [AssistantTools.comparePlan]: l10n.t('Measure the servers, and read their configuration'),
+    [AssistantTools.comparePlan]: l10n.t('Measure the servers and read their configuration'),
   }[name];
   const title = l10n.t('Read from {0}?', plainText(target.name));
   return { invocationMessage: what, confirmationMessages: { title, message: what } };
@@ -129,8 +129,8 @@ function askedFor({ connection, path = ROOT }: Input, ports: AssistantPorts): As
     const names = readable.map(({ target }) => target.name).join(', ');
     throw new Error(
       names === ''
-        ? l10n.t('No connection is open that assistants may read.')
-        : l10n.t('Name one of these connections: {0}', names),
+        ? l10n.t('There is no open connection that assistants are allowed to read.')
+        : l10n.t('Specify one of these connections: {0}', names),
     );
   }
   const parsed = parsePath(path);
@@ -215,7 +215,7 @@ async function find(
   signal: AbortSignal,
   { perSecond }: AssistantPorts,
 ): Promise<unknown> {
-  if (text === '') throw new Error(l10n.t('Enter a text to search for.'));
+  if (text === '') throw new Error(l10n.t('Enter the text to search for.'));
   const pacer = new Pacer({ perSecond: perSecond(), signal });
   // An answer with lines of values would need each access list: names alone need none.
   const where = isAllowed({ ...target, id: session.id }, 'protected')
@@ -247,7 +247,8 @@ async function comparePlan(
 ): Promise<string> {
   const input = inputOf(document);
   const sampler = (await samplers.load()).of(session.id);
-  if (!sampler) throw new Error(l10n.t('No connection is open that assistants may read.'));
+  if (!sampler)
+    throw new Error(l10n.t('There is no open connection that assistants are allowed to read.'));
   return driftText(solved(driftOf(input, await readReality(sampler, signal))));
 }
 

@@ -25,7 +25,9 @@ export async function chooseBookmark(
   if (bookmarks.length === 0) {
     ui.notify({
       severity: 'info',
-      message: l10n.t('There are no bookmarks yet. Add one from the menu of a znode in the tree.'),
+      message: l10n.t(
+        'There are no bookmarks yet. Add one from a znode’s context menu in the tree.',
+      ),
     });
     return undefined;
   }
@@ -59,7 +61,7 @@ export async function canShow(
     argument: place,
   };
   if (name === undefined) {
-    const message = l10n.t('This window has no connection {0}.', connectionId);
+    const message = l10n.t('The connection {0} is not available in this window.', connectionId);
     ui.notify({ severity: 'warning', message, actions: [remove] });
     return false;
   }
@@ -79,7 +81,7 @@ export async function canShow(
     (signal) => presenceOf(client, path, { signal }),
   );
   if (found) return true;
-  const message = l10n.t('{0} does not exist on {1} now.', path, name);
+  const message = l10n.t('{0} does not currently exist on {1}.', path, name);
   ui.notify({ severity: 'warning', message, actions: [remove] });
   return false;
 }

@@ -29,7 +29,9 @@ export function registerBookmarks(feature: BookmarkFeature): Disposable {
   register(Commands.bookmarkAdd, async (...args) => {
     const { connectionId, path } = await subjects.place(args);
     if (store.has(connectionId, path) || (await store.put({ connectionId, path }))) return;
-    throw new Error(l10n.t('There are {0} bookmarks. Remove some of them first.', MAX_BOOKMARKS));
+    throw new Error(
+      l10n.t('You have reached the limit of {0} bookmarks. Remove some first.', MAX_BOOKMARKS),
+    );
   });
   register(Commands.bookmarkRemove, async (argument) => {
     const title = l10n.t('Remove Bookmark');

@@ -43,7 +43,7 @@ export class Comparisons {
   readonly withSelected = async (target: unknown): Promise<void> => {
     const right = requireZnode(target);
     const left = this.selected;
-    if (!left) throw new Error(l10n.t('Select a znode for comparing first.'));
+    if (!left) throw new Error(l10n.t('Select a znode to compare first.'));
     await this.compareZnodes(left, right);
   };
 
@@ -53,7 +53,7 @@ export class Comparisons {
     const others = sessions.all().filter(({ id }) => id !== right.connectionId);
     const [first, ...rest] = others;
     if (!first) {
-      throw new Error(l10n.t('Connect to the ensemble to compare with first.'));
+      throw new Error(l10n.t('First connect to the ensemble you want to compare with.'));
     }
     const connectionId =
       rest.length === 0
@@ -170,7 +170,7 @@ export class Comparisons {
 export function requireZnode(target: unknown): Place {
   const znode = placeOf(target) ?? editedPlace();
   if (znode) return znode;
-  throw new Error(l10n.t('Open a znode, or select one in the Clusters view, first.'));
+  throw new Error(l10n.t('First open a znode or select one in the Clusters view.'));
 }
 
 function isUnsaved({ connectionId, path }: Place): boolean {

@@ -58,7 +58,7 @@ export function registerCompare({ log, ...context }: CompareFeature): Compare {
   };
   const openInHexEditor = async (target: unknown): Promise<void> => {
     if (!hasHexEditor()) {
-      throw new Error(l10n.t('Install the extension Hex Editor (ms-vscode.hexeditor) first.'));
+      throw new Error(l10n.t('Install the Hex Editor extension (ms-vscode.hexeditor) first.'));
     }
     const uri = snapshotUri(requireZnode(target), 'bytes');
     await snapshots.readFile(uri);

@@ -74,7 +74,9 @@ export async function writeConfigFiles(request: WriteRequest, context: WriteCont
   const now = await changesFor(request, chosen, context);
   if (JSON.stringify(now) !== JSON.stringify(found)) {
     throw new Error(
-      l10n.t('A file changed while the changes were shown, so nothing was written. Try again.'),
+      l10n.t(
+        'A file changed while you were reviewing the changes, so nothing was written. Try again.',
+      ),
     );
   }
   await folder.write(pending);
@@ -132,14 +134,14 @@ async function confirm(
     new: { icon: 'diff-added', text: l10n.t('new') },
     changed: { icon: 'diff-modified', text: l10n.t('changed') },
     unchanged: { icon: 'check', text: l10n.t('unchanged') },
-    foreign: { icon: 'circle-slash', text: l10n.t('left alone: it was not written from a plan') },
+    foreign: { icon: 'circle-slash', text: l10n.t('skipped: not generated from a plan') },
   };
   const missed = missedItem(facts);
   // What was looked at stays chosen: a second Enter must not write.
   for (let active: Answer = 'write'; ;) {
     const answer: Answer = await ui.pick<Answer>({
       title: l10n.t('Write Config Files'),
-      placeholder: l10n.t('Write these files? Choose one to see it; Escape writes nothing'),
+      placeholder: l10n.t('Write these files? Choose one to preview it, or press Escape to cancel'),
       active,
       items: [
         { value: 'write', icon: 'save-all', ...writeItem(pending) },

@@ -36,12 +36,12 @@ export function targetNotes(targets: readonly Target[], changes: readonly FileCh
   if (asksMetrics && has('zoo') && !has('metrics')) {
     notes.push(
       l10n.t(
-        'The alert rules and the dashboard need the metrics provider: choose Metrics as well where the build has it.',
+        'The alert rules and the dashboard need the metrics provider. Also choose Metrics if your build includes it.',
       ),
     );
   }
   if (has('pool') && !changes.some(({ path }) => /(^|\/)pool\//.test(path))) {
-    notes.push(l10n.t('The plan has no pool for a program that reads such a file.'));
+    notes.push(l10n.t('The plan has no pool for a program that uses this kind of file.'));
   }
   return notes;
 }
@@ -52,7 +52,7 @@ export function nothingText(changes: readonly FileChange[], skipped: readonly st
   const text =
     changes.length === 0
       ? l10n.t('This plan has nothing to write for that choice.')
-      : l10n.t('Nothing to write: all {0} files are as the plan has them.', same);
+      : l10n.t('Nothing to write: all {0} files already match the plan.', same);
   return skipped.length === 0 ? text : `${text} ${skippedText(skipped)}`;
 }
 
@@ -61,10 +61,10 @@ export function doneText(count: number, folder: string, skipped: readonly string
   const where = folder === '' ? '.' : folder;
   const text =
     count === 1
-      ? l10n.t('1 file written into {0}.', where)
-      : l10n.t('{0} files written into {1}.', count, where);
+      ? l10n.t('1 file written to {0}.', where)
+      : l10n.t('{0} files written to {1}.', count, where);
   return skipped.length === 0 ? text : `${text} ${skippedText(skipped)}`;
 }
 
 const skippedText = (paths: readonly string[]): string =>
-  l10n.t('Left alone, since it was not written from a plan: {0}.', paths.join(', '));
+  l10n.t('Skipped (not generated from a plan): {0}.', paths.join(', '));

@@ -7,96 +7,93 @@ export function findingText({ code, args }: Finding): string {
   const [a = '', b = '', c = '', d = ''] = args;
   switch (code) {
     case 'notANumber':
-      return l10n.t('{0} must be a whole number: the server does not start.', a);
+      return l10n.t('{0} must be a whole number, or the server will not start.', a);
     case 'commentInValue':
       return l10n.t(
-        'A comment needs a line of its own: here it belongs to the value of {0}, and the server does not start.',
+        'A comment must be on its own line. Here it becomes part of the value of {0}, and the server will not start.',
         a,
       );
     case 'notPositive':
-      return l10n.t('{0} must be at least 1: the server does not start.', a);
+      return l10n.t('{0} must be at least 1, or the server will not start.', a);
     case 'notABoolean':
-      return l10n.t('{0} must be true or false: the server does not start.', a);
+      return l10n.t('{0} must be true or false, or the server will not start.', a);
     case 'badPeerType':
-      return l10n.t('peerType must be participant or observer: the server does not start.');
+      return l10n.t('peerType must be participant or observer, or the server will not start.');
     case 'unknownKey':
       return l10n.t(
-        '{0} is no key of ZooKeeper. Servers take it as the Java property zookeeper.{0}.',
+        '{0} is not a ZooKeeper key. Servers treat it as the Java property zookeeper.{0}.',
         a,
       );
     case 'similarKey':
-      return l10n.t('{0} is no key of ZooKeeper and has no effect. Is it {1}?', a, b);
+      return l10n.t('{0} is not a ZooKeeper key and has no effect. Did you mean {1}?', a, b);
     case 'repeatedKey':
       return l10n.t('{0} is repeated below: only its last value, {1}, is in effect.', a, b);
     case 'badServer':
       return l10n.t(
-        '{0} cannot be read. A server is server.1=host:quorumPort:electionPort with two different ports, then :participant or :observer, then ;clientPort.',
+        '{0} cannot be parsed. The format is server.1=host:quorumPort:electionPort with two different ports, then :participant or :observer, then ;clientPort.',
         a,
       );
     case 'repeatedAddress':
-      return l10n.t('{0} is an address of {1} already: one of the two cannot listen there.', a, b);
+      return l10n.t('{0} is already used by {1}: only one of them can listen there.', a, b);
     case 'serverInBothFiles':
       return l10n.t(
-        '{0} must stand in {1} alone, since dynamicConfigFile is set: the server does not start.',
+        '{0} must appear only in {1} because dynamicConfigFile is set. Otherwise the server will not start.',
         a,
         b,
       );
     case 'evenVoters':
       return l10n.t(
-        '{0} voters survive {1} failures, as {2} do, and each write waits for one more. Use an odd number.',
+        '{0} voters survive {1} failures, the same as {2}, and each write waits for one more voter. Use an odd number.',
         a,
         b,
         c,
       );
     case 'twoVoters':
       return l10n.t(
-        'Two voters survive no failure: without either of them there is no majority. Use three.',
+        'Two voters cannot survive a failure: if either one is down, there is no majority. Use three.',
       );
     case 'noServers':
       return l10n.t(
-        'No servers are listed, and standaloneEnabled=false forbids a server alone: it does not start.',
+        'No servers are listed, and standaloneEnabled=false rules out standalone mode: the server will not start.',
       );
     case 'missingLimit':
-      return l10n.t(
-        '{0} is missing: a server that is one of several does not start without it.',
-        a,
-      );
+      return l10n.t('{0} is missing: a server in an ensemble will not start without it.', a);
     case 'missingDataDir':
-      return l10n.t('dataDir is missing: the server does not start.');
+      return l10n.t('dataDir is missing: the server will not start.');
     case 'missingClientPort':
-      return l10n.t('No port for clients: set clientPort, or end each server line with ;2181.');
+      return l10n.t('No client port: set clientPort, or end each server line with ;2181.');
     case 'noPurge':
       return l10n.t(
         'Old snapshots and logs are never removed and will fill the disk. Set autopurge.purgeInterval in hours.',
       );
     case 'fewSnapshots':
-      return l10n.t('ZooKeeper keeps at least 3 snapshots: {0} is taken as 3.', a);
+      return l10n.t('ZooKeeper keeps at least 3 snapshots: {0} is treated as 3.', a);
     case 'sameFolder':
       return l10n.t(
-        'Log and snapshots share a folder, so a snapshot slows writes. Give dataLogDir a device of its own.',
+        'The log and snapshots share a folder, so snapshots slow down writes. Put dataLogDir on a dedicated device.',
       );
     case 'noLogFolder':
       return l10n.t(
-        'Without dataLogDir the log lies with the snapshots, which then slow writes. Give it a device of its own.',
+        'Without dataLogDir, the log is stored with the snapshots, which slows down writes. Put it on a dedicated device.',
       );
     case 'sameDevice':
       return l10n.t(
-        'dataDir and dataLogDir lie on one device of this machine: a snapshot slows writes.',
+        'dataDir and dataLogDir are on the same device on this machine, so snapshots slow down writes.',
       );
     case 'sessionsReversed':
       return l10n.t(
-        'minSessionTimeout ({0} ms) is above maxSessionTimeout ({1} ms): the server does not start.',
+        'minSessionTimeout ({0} ms) is greater than maxSessionTimeout ({1} ms): the server will not start.',
         a,
         b,
       );
     case 'notInThisFile':
       return l10n.t(
-        'jute.maxbuffer has no effect here. Start Java with -Djute.maxbuffer={0}, servers and clients alike.',
+        'jute.maxbuffer has no effect here. Start Java with -Djute.maxbuffer={0} on both servers and clients.',
         a,
       );
     case 'unsafeSync':
       return l10n.t(
-        'forceSync=no answers writes before they are on disk: a power loss loses them.',
+        'forceSync=no acknowledges writes before they are on disk, so they are lost in a power failure.',
       );
     case 'noAcl':
       return l10n.t('skipACL=yes lets every client read and change every znode.');
@@ -104,22 +101,22 @@ export function findingText({ code, args }: Finding): string {
       return l10n.t('* also allows wchp and wchc, which can stall a busy server.');
     case 'openAdminServer':
       return l10n.t(
-        'The AdminServer answers everyone who reaches port {0}. Let it listen on this machine alone.',
+        'The AdminServer answers anyone who can reach port {0}. Bind it to localhost.',
         a,
       );
     case 'temporaryFolder':
       return l10n.t('{0} is lost when the machine restarts: {1} is a temporary folder.', a, b);
     case 'lostBackslashes':
-      return l10n.t('Java drops single backslashes and reads {0}. Write / instead.', a);
+      return l10n.t('Java drops single backslashes and reads {0}. Use / instead.', a);
     case 'anyAddress':
       return l10n.t(
-        '{0} means another server in each copy of this list. Write the address of this one.',
+        '{0} refers to a different server in each copy of this list. Use this server’s actual address.',
         a,
       );
     case 'planValue':
       return l10n.t('{2} has {0}={1}: {3}.', a, b, c, d);
     case 'planVoters':
-      return l10n.t('{0} voters stand here, {1} in {2}.', a, b, c);
+      return l10n.t('{0} voters are listed here, but {1} in {2}.', a, b, c);
     default:
       return assertNever(code);
   }

@@ -81,18 +81,18 @@ export async function choose(
         items: targetItems(),
         chosen: draft.targets,
       };
-      const hint = l10n.t('Choose at least one, or press Escape to write nothing.');
+      const hint = l10n.t('Choose at least one, or press Escape to cancel.');
       draft.targets = await pickSome(ui, question, hint);
     },
     folder: async () => {
       const folder = await ui.input({
         ...asked('folder'),
-        prompt: l10n.t('Folder for the files, in the workspace folder of the plan'),
+        prompt: l10n.t('Folder for the files, inside the plan’s workspace folder'),
         value: draft.folder,
         validate: async (text) => {
           const path = relativeFolder(text);
           return path === undefined
-            ? l10n.t('Give a folder inside the workspace folder, such as config/zookeeper.')
+            ? l10n.t('Enter a folder inside the workspace folder, such as config/zookeeper.')
             : place.refusal(path);
         },
       });
@@ -102,7 +102,7 @@ export async function choose(
     access: async () => {
       draft.isShared = await ui.pick({
         ...asked('access'),
-        placeholder: l10n.t('Who reaches these servers?'),
+        placeholder: l10n.t('Who can reach these servers?'),
         active: draft.isShared,
         items: [
           {
@@ -124,12 +124,12 @@ export async function choose(
       );
       const text = await ui.input({
         ...asked('hosts'),
-        prompt: l10n.t('Names or addresses of the servers, with commas'),
+        prompt: l10n.t('Server names or addresses, separated by commas'),
         value: names.join(', '),
         validate: (typed) =>
           hostsIn(typed)?.length === count
             ? undefined
-            : l10n.t('Give {0} names or addresses, such as zk1.example.com.', count),
+            : l10n.t('Enter {0} names or addresses, such as zk1.example.com.', count),
       });
       draft.hosts = hostsIn(text) ?? [];
     },
@@ -137,13 +137,15 @@ export async function choose(
       draft.name = await ui.input({
         ...asked('name'),
         prompt: l10n.t(
-          'Name of the ensemble: of its unit, its Kubernetes objects, its compose project, its scrape job',
+          'Ensemble name, used for its systemd unit, Kubernetes objects, Compose project, and scrape job',
         ),
         value: draft.name,
         validate: (text) =>
           isName(text)
             ? undefined
-            : l10n.t('Use at most 40 lower-case letters, digits and hyphens, a letter first.'),
+            : l10n.t(
+                'Use up to 40 lowercase letters, digits, and hyphens, starting with a letter.',
+              ),
       });
     },
   });

@@ -70,7 +70,7 @@ export class WorkspaceFiles implements ConfigFolder, vscode.Disposable {
     if (!(await vscode.workspace.applyEdit(edit))) {
       throw new Error(
         l10n.t(
-          'VS Code could not write the files: is the folder read-only, or did one of them change meanwhile?',
+          'VS Code could not write the files. Is the folder read-only, or did a file change in the meantime?',
         ),
       );
     }
@@ -79,7 +79,7 @@ export class WorkspaceFiles implements ConfigFolder, vscode.Disposable {
     const unsaved = edited.find((_, at) => areSaved[at] !== true);
     if (unsaved === undefined) return;
     throw new Error(
-      l10n.t('{0} is changed in the editor but could not be saved.', unsaved.uri.path),
+      l10n.t('{0} was changed in the editor but could not be saved.', unsaved.uri.path),
     );
   }
 
@@ -94,7 +94,7 @@ export class WorkspaceFiles implements ConfigFolder, vscode.Disposable {
     if (stat === undefined) return undefined;
     if ((stat.type & vscode.FileType.File) === 0 || stat.size > MOST_BYTES) {
       throw new Error(
-        l10n.t('{0} is there already and is no configuration file. Nothing was written.', path),
+        l10n.t('{0} already exists and is not a configuration file. Nothing was written.', path),
       );
     }
     return (await vscode.workspace.openTextDocument(uri)).getText();
@@ -115,7 +115,10 @@ export class WorkspaceFiles implements ConfigFolder, vscode.Disposable {
 }
 
 const outsideText = (path: string): string =>
-  l10n.t('{0} leads out of the workspace folder by a symbolic link. Nothing was written.', path);
+  l10n.t(
+    '{0} points outside the workspace folder through a symbolic link. Nothing was written.',
+    path,
+  );
 
 async function statOf(uri: vscode.Uri): Promise<vscode.FileStat | undefined> {
   try {

@@ -33,7 +33,7 @@ export async function writeConfig({ ui, memento }: WriteConfigPorts, target: unk
   if (workspaceFolder === undefined) {
     offerFolder(
       ui,
-      l10n.t('Open the folder of the plan first: files are written into the workspace only.'),
+      l10n.t('Open the plan’s folder first: files can only be written inside the workspace.'),
     );
     return;
   }

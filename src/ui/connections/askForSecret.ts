@@ -83,10 +83,10 @@ export async function enterSecret(
   const hosts = hostsText(profile.connectString);
   const prompt = (await secrets.isBoundElsewhere(profile))
     ? l10n.t(
-        'The saved credentials are for other hosts or TLS settings. Enter the user for {0}.',
+        'The saved credentials are for different hosts or TLS settings. Enter the username for {0}.',
         hosts,
       )
-    : l10n.t('User for {0}', hosts);
+    : l10n.t('Username for {0}', hosts);
   const loginAt = locked ? 2 : 1;
   const question = (step: number): Question => ({
     title,

@@ -71,7 +71,8 @@ export class ConnectionChooser {
   private find(id: string): ConnectionProfile {
     const { store } = this.ports;
     const profile = store.find(id);
-    if (!profile) throw new Error(l10n.t('This window has no connection {0}.', id));
+    if (!profile)
+      throw new Error(l10n.t('The connection {0} is not available in this window.', id));
     return profile;
   }
 

@@ -9,8 +9,8 @@ import { problemOfPassphrase } from './keyMaterial';
 
 /** Why a text can't be a user; ZooKeeper splits `user:password` at the first colon. */
 export function problemOfUser(text: string): string | undefined {
-  if (text === '') return l10n.t('Enter the user.');
-  if (text.includes(':')) return l10n.t('A user cannot contain a colon. Remove it.');
+  if (text === '') return l10n.t('Enter the username.');
+  if (text.includes(':')) return l10n.t('A username cannot contain a colon. Remove it.');
   return undefined;
 }
 
@@ -26,7 +26,7 @@ export function describePassphrase(
 ): string | undefined {
   if (passphrase === '') return l10n.t('Enter the passphrase.');
   const problem = problemOfPassphrase(content, passphrase);
-  if (problem === 'wrong') return l10n.t('This passphrase does not open {0}.', file);
+  if (problem === 'wrong') return l10n.t('This passphrase does not unlock {0}.', file);
   return problem && l10n.t('The key in {0} cannot be used: {1}', file, problem.cause);
 }
 
@@ -60,7 +60,7 @@ export async function mayBeSent(
     return ui.confirm({
       message: l10n.t('Sign in to {0} with your Kerberos ticket?', hosts),
       detail: l10n.t(
-        'The settings of this workspace define the connection. The ticket is for {0}.',
+        'This connection is defined in the workspace settings. The ticket is for {0}.',
         link.serverPrincipal ?? hostsText(link.connectString),
       ),
       action: l10n.t('Sign In'),
@@ -81,7 +81,7 @@ export async function mayBeSent(
   return ui.confirm({
     message: l10n.t('Send the password without encryption?'),
     detail: l10n.t(
-      'The connection to {0} does not use TLS. Anyone on the network can read the user and the password.',
+      'The connection to {0} does not use TLS. Anyone on the network can read the username and password.',
       hosts,
     ),
     action: l10n.t('Send Anyway'),
@@ -103,7 +103,7 @@ function mayGoThrough(gateway: string, ui: Pick<UserInput, 'confirm'>): Promise<
       ? l10n.t('Connect to pods in {0}?', `${pods.context}/${pods.namespace}`)
       : l10n.t('Connect through {0}?', gateway),
     detail: l10n.t(
-      'The settings of this workspace define the connection. It uses your own access to that host or cluster.',
+      'This connection is defined in the workspace settings. It uses your own access to that host or cluster.',
     ),
     action: l10n.t('Connect'),
   });

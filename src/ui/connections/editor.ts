@@ -69,7 +69,7 @@ export class ConnectionEditor {
     if (origin !== 'workspace') return true;
     this.ports.ui.notify({
       severity: 'info',
-      message: l10n.t('{0} is defined in the settings of this workspace. Change it there.', name),
+      message: l10n.t('{0} is defined in the workspace settings. Change it there.', name),
       actions: [
         {
           label: l10n.t('Open Workspace Settings'),

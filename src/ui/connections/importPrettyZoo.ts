@@ -20,7 +20,7 @@ export async function importPrettyZoo({ store, secrets, ui }: ImportPorts): Prom
   const file = await ui.pickFile({ title, action: l10n.t('Import') });
   if (file === undefined) return;
   const servers = serversIn(await readFile(file, 'utf8'));
-  if (!servers) throw new Error(l10n.t('This file has no connections of PrettyZoo.'));
+  if (!servers) throw new Error(l10n.t('This file contains no PrettyZoo connections.'));
   const before = [...store.profiles];
   let count = 0;
   for (const { host, port, alias, aclList } of servers) {

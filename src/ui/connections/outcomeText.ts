@@ -13,12 +13,12 @@ export function describeOutcome(outcome: TestOutcome): FailureText | undefined {
     case 'noAnswer':
       return {
         reason: l10n.t('No server answered within {0} seconds.', outcome.seconds),
-        advice: l10n.t('Check the address, your VPN and the firewalls on the way.'),
+        advice: l10n.t('Check the address, your VPN, and any firewalls in between.'),
       };
     case 'authFailed':
       return {
-        reason: outcome.cause ?? l10n.t('The server refused the credentials.'),
-        advice: l10n.t('Check the user, the password, and how to sign in.'),
+        reason: outcome.cause ?? l10n.t('The server rejected the credentials.'),
+        advice: l10n.t('Check the username, password, and sign-in method.'),
       };
     case 'closed':
       return {

@@ -25,13 +25,13 @@ export function describeProblem(problem: ConnectStringProblem): string {
     case 'scheme':
       if (problem.text === 'dns-srv://') {
         return l10n.t(
-          'Edit the connection to look up the servers of "dns-srv://", or enter their addresses.',
+          'Edit the connection to look up the servers for "dns-srv://", or enter their addresses.',
         );
       }
       return l10n.t('Remove "{0}" and start with the first host.', shorten(problem.text));
     case 'chroots':
       return l10n.t(
-        'The hosts have different chroots, {0} and {1}. Write one, after the last host.',
+        'The hosts have different chroots, {0} and {1}. Enter just one, after the last host.',
         shorten(problem.first),
         shorten(problem.another),
       );
@@ -49,7 +49,7 @@ function describeChroot(problem: PathProblem): string {
     case 'emptySegment':
       return l10n.t('The chroot has two slashes in a row. Remove one of them.');
     case 'relativeSegment':
-      return l10n.t('The chroot cannot contain the names "." and "..". Write the whole path.');
+      return l10n.t('The chroot cannot contain the names "." or "..". Enter the full path.');
     case 'character':
       return l10n.t(
         'ZooKeeper does not allow the character U+{0} at position {1} of the chroot. Remove it.',

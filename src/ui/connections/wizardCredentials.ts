@@ -12,7 +12,7 @@ export async function askUser(wizard: Wizard, at: number): Promise<void> {
   const before = draft.logins[at];
   const user = await ui.input({
     ...questionAt(wizard, 'user'),
-    prompt: l10n.t('User for {0}', hostsText(draft.connectString)),
+    prompt: l10n.t('Username for {0}', hostsText(draft.connectString)),
     value: before?.user ?? '',
     validate: (text) =>
       draft.method === 'several' && draft.logins.some((login, i) => i !== at && login.user === text)

@@ -12,7 +12,7 @@ export async function askAuthorities(wizard: Wizard): Promise<void> {
   const text = await askFile(wizard, {
     ...questionAt(wizard, 'authorities'),
     prompt: l10n.t(
-      'Authorities to trust: a PEM file or a key store. Leave empty to trust the same ones as VS Code.',
+      'Certificate authorities to trust: a PEM file or a key store. Leave empty to trust the same ones as VS Code.',
     ),
     placeholder: '~/zookeeper/ca.pem',
     value: draft.caFile,
@@ -23,7 +23,7 @@ export async function askAuthorities(wizard: Wizard): Promise<void> {
       const material = await materialAt(text, files);
       return material.kind === 'pkcs12' || ('hasCertificate' in material && material.hasCertificate)
         ? undefined
-        : l10n.t('{0} has no certificate that can be read.', text);
+        : l10n.t('{0} contains no readable certificate.', text);
     },
   });
   draft.caFile = text;
@@ -45,9 +45,7 @@ export async function askCertificate(wizard: Wizard): Promise<void> {
       const material = await materialAt(path, files);
       const isRight =
         material.kind === 'pem' ? material.hasCertificate : 'hasKey' in material && material.hasKey;
-      return isRight
-        ? undefined
-        : l10n.t('{0} has no certificate with a key that can be read.', path);
+      return isRight ? undefined : l10n.t('{0} contains no readable certificate with a key.', path);
     },
   });
   const material = await materialAt(text, files);
@@ -62,7 +60,9 @@ export async function askKey(wizard: Wizard): Promise<void> {
   const { draft, files } = wizard;
   const text = await askFile(wizard, {
     ...questionAt(wizard, 'key'),
-    prompt: l10n.t('PEM file of the private key. Leave empty if the certificate file contains it.'),
+    prompt: l10n.t(
+      'PEM file with the private key. Leave empty if the certificate file contains it.',
+    ),
     placeholder: '~/zookeeper/client.key',
     value: draft.keyFile,
     validate: async (path) => {

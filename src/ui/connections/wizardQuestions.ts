@@ -108,7 +108,7 @@ function methods(): PickItem<Method>[] {
     {
       label: l10n.t('User and password'),
       description: l10n.t('digest'),
-      detail: l10n.t('Stored in the secret storage of this machine.'),
+      detail: l10n.t('Kept in this machine’s secret storage.'),
       value: 'digest',
     },
     {
@@ -125,7 +125,7 @@ function methods(): PickItem<Method>[] {
     {
       label: l10n.t('Kerberos'),
       description: l10n.t('SASL GSSAPI'),
-      detail: l10n.t('With the ticket that you have on this machine.'),
+      detail: l10n.t('Uses your ticket on this machine.'),
       value: 'kerberos',
     },
   ];

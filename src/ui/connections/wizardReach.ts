@@ -23,12 +23,12 @@ export async function askReach(wizard: Wizard): Promise<void> {
       { label: l10n.t('Directly'), value: 'direct' as const },
       {
         label: l10n.t('Through SSH'),
-        detail: l10n.t('With the keys, agent and configuration of the command ssh.'),
+        detail: l10n.t('Uses the ssh command with its keys, agent, and configuration.'),
         value: 'ssh' as const,
       },
       {
         label: l10n.t('In Kubernetes'),
-        detail: l10n.t('With the command kubectl, which forwards a port to each pod.'),
+        detail: l10n.t('Uses kubectl to forward a port to each pod.'),
         value: 'pods' as const,
       },
     ],
@@ -41,7 +41,7 @@ export async function askSshHost(wizard: Wizard): Promise<void> {
   const { ui, draft } = wizard;
   const host = await ui.input({
     ...questionAt(wizard, 'sshHost'),
-    prompt: l10n.t('SSH host to go through, as for the command ssh'),
+    prompt: l10n.t('SSH host to connect through, as you would pass it to ssh'),
     placeholder: 'user@bastion.example.com',
     value: gatewayOf(draft.addressMap)?.slice(SSH.length) ?? '',
     validate: (text) =>
@@ -70,11 +70,11 @@ export async function askPods(wizard: Wizard): Promise<void> {
         });
   const found = context === undefined ? [] : await ask(wizard, () => wizard.readEnsembles(context));
   if (found.length === 0) {
-    return fail(wizard, l10n.t('No StatefulSet with the port 2181 was found.'));
+    return fail(wizard, l10n.t('No StatefulSet with port 2181 was found.'));
   }
   const chosen = await ui.pick({
     ...questionAt(wizard, 'pods'),
-    placeholder: l10n.t('Choose the StatefulSet of the ensemble'),
+    placeholder: l10n.t('Choose the ensemble’s StatefulSet'),
     active: found.find(
       (one) => toPods(one) === before && draft.connectString.startsWith(`${one.name}-0.`),
     ),
@@ -87,7 +87,7 @@ export async function askPods(wizard: Wizard): Promise<void> {
 async function ask<T>(wizard: Wizard, question: () => Promise<T>): Promise<T> {
   const info = {
     ...questionAt(wizard, 'pods'),
-    message: l10n.t('Looking at the cluster…'),
+    message: l10n.t('Querying the cluster…'),
     detail: l10n.t('Press Escape to stop.'),
   };
   try {

@@ -140,7 +140,7 @@ export class DashboardController implements Disposable {
     const { name } = this.ports;
     const message =
       this.source === undefined
-        ? l10n.t('{0} is not connected: this is not current.', name)
+        ? l10n.t('{0} is not connected: this data is out of date.', name)
         : this.isPaused
           ? l10n.t('Paused: the servers are not queried.')
           : refusalText(this.before?.sample);

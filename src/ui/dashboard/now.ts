@@ -51,7 +51,7 @@ export function refusalText(sample: EnsembleSample | undefined): string {
     if (refusal?.remedy === undefined) continue;
     const { source, reason, remedy } = refusal;
     return l10n.t(
-      '{0} does not report rates and times: {1} is {2}. In its {3}: {4}',
+      '{0} does not report rates or latencies: {1} is {2}. In its {3}: {4}',
       ...[displayName(address, 60), source, reason, remedy.to, remedy.line],
     );
   }

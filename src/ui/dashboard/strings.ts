@@ -9,17 +9,17 @@ export function dashboardCharts(): DashboardChart[] {
   const texts: Record<ChartId, readonly [title: string, hint: string]> = {
     writes: [l10n.t('Writes'), l10n.t('Writes per second, by server.')],
     reads: [l10n.t('Reads'), l10n.t('Reads per second, without pings.')],
-    writeTime: [l10n.t('Mean time of a write'), l10n.t('Measured in the server, per interval.')],
+    writeTime: [l10n.t('Mean write time'), l10n.t('Measured on the server, per interval.')],
     readTime: [
       l10n.t('Mean read time'),
-      l10n.t('Measured in the server, per interval, including pings.'),
+      l10n.t('Measured on the server, per interval, including pings.'),
     ],
-    fsyncTime: [l10n.t('Mean fsync time'), l10n.t('Of the transaction log, per interval.')],
+    fsyncTime: [l10n.t('Mean fsync time'), l10n.t('For the transaction log, per interval.')],
     batch: [l10n.t('Transactions per fsync'), l10n.t('Mean per interval.')],
     outstanding: [l10n.t('Outstanding requests'), l10n.t('At the time of each sample.')],
-    connections: [l10n.t('Connections'), l10n.t('Includes those of this window.')],
+    connections: [l10n.t('Connections'), l10n.t('Includes this window’s connections.')],
     znodes: [l10n.t('Znodes'), ''],
-    dataBytes: [l10n.t('Data'), l10n.t('Paths and data of all znodes. The heap needs more.')],
+    dataBytes: [l10n.t('Data'), l10n.t('Paths and data of all znodes. Heap usage is higher.')],
     elections: [l10n.t('Elections'), l10n.t('Elections the server took part in, per interval.')],
   };
   return CHARTS.map((id) => {
@@ -34,8 +34,8 @@ export function markerText(marker: Marker): string {
   switch (marker.kind) {
     case 'leader':
       return marker.from === undefined
-        ? l10n.t('{0} leads', displayName(marker.to))
-        : l10n.t('{0} leads instead of {1}', displayName(marker.to), displayName(marker.from));
+        ? l10n.t('{0} is the leader', displayName(marker.to))
+        : l10n.t('{0} replaced {1} as leader', displayName(marker.to), displayName(marker.from));
     case 'quorumLost':
       return l10n.t('quorum lost: writes are not possible');
     case 'quorumBack':
@@ -47,13 +47,13 @@ export function markerText(marker: Marker): string {
     case 'reset':
       return l10n.t('the counters of {0} were reset', displayName(marker.server));
     case 'lost':
-      return l10n.t('{0} does not answer', displayName(marker.server));
+      return l10n.t('{0} is not responding', displayName(marker.server));
     case 'notServing':
       return l10n.t('{0} is running, but not serving', displayName(marker.server));
     case 'serves':
-      return l10n.t('{0} serves again', displayName(marker.server));
+      return l10n.t('{0} is serving again', displayName(marker.server));
     case 'back':
-      return l10n.t('{0} answers again', displayName(marker.server));
+      return l10n.t('{0} is responding again', displayName(marker.server));
     case 'joined':
       return l10n.t('{0} joined', displayName(marker.server));
     case 'removed':
@@ -67,7 +67,7 @@ export function planText(
 ): string {
   if (plan === undefined) return '';
   return plan.problem === undefined
-    ? l10n.t('Bands of {0}', plan.file)
+    ? l10n.t('Bands from {0}', plan.file)
     : l10n.t('The plan {0} cannot be used: {1}', plan.file, plan.problem);
 }
 

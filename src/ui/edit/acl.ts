@@ -50,11 +50,11 @@ function whyFixed(
   if (refusal === 'readOnlyServer') return l10n.t('The server is in read-only mode.');
   if (isMasked(acl)) {
     return l10n.t(
-      'Without the permission admin, the server hides hashes (user:x). If they were written back, these users could no longer sign in.',
+      'Without the admin permission, the server hides hashes (user:x). If they were written back, these users could no longer sign in.',
     );
   }
   return permits(acl, PERMISSIONS.admin, who) === false
-    ? l10n.t('Changing it requires the permission admin, which this connection does not have.')
+    ? l10n.t('Changing it requires the admin permission, which this connection does not have.')
     : undefined;
 }
 
@@ -99,7 +99,7 @@ async function changeOne(change: AclChange, { ui, undo }: AclPorts): Promise<voi
   const message = isSame
     ? l10n.t('Changed the access list of {0}.', displayName(path))
     : l10n.t(
-        'Changed the access list of {0}, which was deleted and created again just before. The new znode’s list cannot be restored.',
+        'Changed the access list of {0}, which had just been deleted and re-created. The new znode’s list cannot be restored.',
         displayName(path),
       );
   ui.notify({ severity: isSame ? 'info' : 'warning', message });

@@ -21,7 +21,7 @@ export async function changeBelow(change: AclChange, ports: AclPorts): Promise<v
   const { ui, undo, work, perSecond } = ports;
   const { subject, acl, who } = change;
   const { session, target, path } = subject;
-  const survey = await work(l10n.t('Looking at {0} and below', displayName(path)), (signal, tell) =>
+  const survey = await work(l10n.t('Scanning {0} and below', displayName(path)), (signal, tell) =>
     surveyAcls(session.client, path, acl, {
       pacer: new Pacer({ signal, perSecond: perSecond() }),
       who,
@@ -30,7 +30,10 @@ export async function changeBelow(change: AclChange, ports: AclPorts): Promise<v
   );
   if (survey.isTooLarge) {
     throw new Error(
-      l10n.t('There are more than {0} znodes. Choose a smaller part.', formatCount(survey.znodes)),
+      l10n.t(
+        'There are more than {0} znodes. Choose a smaller subtree.',
+        formatCount(survey.znodes),
+      ),
     );
   }
   const { updates } = survey;
@@ -77,7 +80,7 @@ function nothingToDo({ znodes, denied }: AclSurvey): string {
   return denied === 0
     ? l10n.t('All {0} znodes already have this access list.', formatCount(znodes))
     : l10n.t(
-        '{0} znodes have another access list, and you cannot change any of them.',
+        '{0} znodes have a different access list, and you cannot change any of them.',
         formatCount(denied),
       );
 }
@@ -88,7 +91,7 @@ function previewLines({ subject, acl }: AclChange, survey: AclSurvey): string[] 
     l10n.t('Connection: {0}', nameOfTarget(subject.target)),
     l10n.t('New list: {0}', displayName(formatAcl(acl), 120)),
     l10n.t(
-      '{0} znodes, {1} with another list',
+      '{0} znodes, {1} with a different list',
       formatCount(znodes),
       formatCount(updates.length + denied),
     ),
@@ -100,7 +103,10 @@ function previewLines({ subject, acl }: AclChange, survey: AclSurvey): string[] 
   }
   if (unlistable > 0) {
     lines.push(
-      l10n.t('The children of {0} cannot be listed and stay as they are.', formatCount(unlistable)),
+      l10n.t(
+        'The children of {0} cannot be listed and are left unchanged.',
+        formatCount(unlistable),
+      ),
     );
   }
   return lines;

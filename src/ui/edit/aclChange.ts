@@ -39,18 +39,20 @@ export function describeLosses({
   return losses.map(({ permission, isCertain }) => {
     if (permission === 'admin') {
       return isCertain
-        ? l10n.t('You will lock yourself out: this connection could not change the list again.')
+        ? l10n.t(
+            'You will lock yourself out: this connection will not be able to change the list again.',
+          )
         : l10n.t(
-            'You might lock yourself out: it is unknown whether this connection could change the list again.',
+            'You might lock yourself out: this connection may not be able to change the list again.',
           );
     }
     if (permission === 'write') {
       return isCertain
-        ? l10n.t('This connection could no longer write to the znode.')
-        : l10n.t('It is unknown whether this connection could still write to the znode.');
+        ? l10n.t('This connection will no longer be able to write to the znode.')
+        : l10n.t('This connection may no longer be able to write to the znode.');
     }
     return isCertain
-      ? l10n.t('This connection could no longer read the znode.')
-      : l10n.t('It is unknown whether this connection could still read the znode.');
+      ? l10n.t('This connection will no longer be able to read the znode.')
+      : l10n.t('This connection may no longer be able to read the znode.');
   });
 }

@@ -106,7 +106,7 @@ async function addEntry(
     { label: l10n.t('Anyone'), detail: 'world:anyone', value: 'world' },
     { label: l10n.t('The current user'), detail: 'auth', value: 'auth' },
     { label: l10n.t('A user with a password…'), detail: 'digest', value: 'password' },
-    { label: l10n.t('A user with the hash of the password…'), detail: 'digest', value: 'hash' },
+    { label: l10n.t('A user with a password hash…'), detail: 'digest', value: 'hash' },
     { label: l10n.t('An address or a network…'), detail: 'ip', value: 'ip' },
     { label: l10n.t('A SASL user…'), detail: 'sasl', value: 'sasl' },
     { label: l10n.t('A client certificate…'), detail: 'x509', value: 'x509' },
@@ -156,13 +156,15 @@ async function askId(editing: AclEditing, kind: Kind): Promise<string> {
     case 'password': {
       const user = await ui.input({
         ...question,
-        prompt: l10n.t('The user.'),
+        prompt: l10n.t('The username.'),
         validate: (text) =>
-          text === '' || text.includes(':') ? l10n.t('Enter a user without a colon.') : undefined,
+          text === '' || text.includes(':')
+            ? l10n.t('Enter a username without a colon.')
+            : undefined,
       });
       const password = await ui.input({
         ...question,
-        prompt: l10n.t('The password of {0}. Only its hash is sent.', user),
+        prompt: l10n.t('Password for {0}. Only its hash is sent.', user),
         password: true,
         validate: (text) => (text === '' ? l10n.t('Enter the password.') : undefined),
       });

@@ -14,15 +14,15 @@ export function describeAclProblem({ kind, entry }: AclProblem): string {
     case 'permissions':
       return l10n.t('“{0}”: permissions are c, d, r, w and a, each at most once.', entry);
     case 'world':
-      return l10n.t('“{0}”: the only id of the scheme world is anyone.', entry);
+      return l10n.t('“{0}”: the only id in the world scheme is anyone.', entry);
     case 'auth':
-      return l10n.t('“{0}”: the scheme auth has no id. It stands for the current user.', entry);
+      return l10n.t('“{0}”: the auth scheme has no id. It refers to the current user.', entry);
     case 'digest':
       return l10n.t('“{0}”: the id must be a user, a colon and a Base64 SHA-1 hash.', entry);
     case 'address':
       return l10n.t('“{0}”: the id must be an IP address, optionally with /bits.', entry);
     case 'masked':
-      return l10n.t('“{0}” stands for a hash that the server hides.', entry);
+      return l10n.t('“{0}” is a placeholder for a hash that the server hides.', entry);
     case 'id':
       return l10n.t('“{0}”: the id is missing.', entry);
   }

@@ -122,8 +122,8 @@ async function look(copy: Copy, target: ZPath): Promise<CopyPlan> {
   const kind = command === 'rename' || command === 'move' ? 'move' : 'copy';
   const info = {
     title: titleOf(command, source),
-    message: l10n.t('Looking at {0}', namePaths([source])),
-    detail: l10n.t('Nothing is changed yet. Press Escape to stop.'),
+    message: l10n.t('Scanning {0}', namePaths([source])),
+    detail: l10n.t('Nothing has been changed yet. Press Escape to stop.'),
   };
   const plan = await ui.progress(info, (signal, tell) =>
     planCopy(

@@ -38,7 +38,7 @@ export async function askTarget(question: TargetQuestion, value: string): Promis
   const validate = (text: string): string | undefined => {
     if (isName && text.includes('/'))
       return l10n.t('A name cannot contain /. To move it, use Move To….');
-    if (!isName && !text.startsWith('/')) return l10n.t('A path starts with /.');
+    if (!isName && !text.startsWith('/')) return l10n.t('A path must start with /.');
     const problem = problemOfName(isName ? text : text.slice(1), isName ? parent : ROOT);
     const path = problem === undefined ? pathOf(text) : undefined;
     if (path === undefined) return problem;
@@ -100,7 +100,7 @@ export async function askAboutExisting(
       differing === 0
         ? l10n.t('Nothing is overwritten. Missing znodes are added.')
         : l10n.t(
-            'Existing znodes with other data: {0}; with the same data: {1}. All others stay as they are.',
+            'Existing znodes with different data: {0}; with the same data: {1}. All others are left unchanged.',
             count(differing),
             count(existing.size - differing),
           ),

@@ -37,7 +37,7 @@ export function describeCopyObstacle({ problem, path, count }: CopyObstacle): st
       return l10n.t('{0} is ephemeral, and ephemeral znodes cannot have children.', name);
     case 'foreignEphemerals':
       return l10n.t(
-        '{0} has ephemeral znodes of other sessions ({1}), which only they can move. Copy it instead, or stop those clients first.',
+        '{0} contains ephemeral znodes owned by other sessions ({1}), and only those sessions can move them. Copy it instead, or stop those clients first.',
         name,
         formatCount(count),
       );
@@ -47,7 +47,10 @@ export function describeCopyObstacle({ problem, path, count }: CopyObstacle): st
         name,
       );
     case 'tooLarge':
-      return l10n.t('There are more than {0} znodes. Choose a smaller part.', formatCount(count));
+      return l10n.t(
+        'There are more than {0} znodes. Choose a smaller subtree.',
+        formatCount(count),
+      );
     default:
       return assertNever(problem);
   }
@@ -85,7 +88,7 @@ export function previewCopy(plan: CopyPlan, conflicts: 'skip' | 'overwrite'): st
   };
   const { ours, others } = counts.ephemerals;
   if (!isSingle) {
-    add(existing.size - differing, (n) => l10n.t('Already there with the same data: {0}.', n));
+    add(existing.size - differing, (n) => l10n.t('Already present with the same data: {0}.', n));
     if (conflicts === 'overwrite') {
       add(differing, (n) => l10n.t('Overwritten, keeping the access list: {0}.', n));
     } else if (isMove) {
@@ -115,7 +118,7 @@ export function previewCopy(plan: CopyPlan, conflicts: 'skip' | 'overwrite'): st
     lines.push(
       isMove
         ? l10n.t(
-            'Too large for one transaction: everything is copied and checked first, then deleted here.',
+            'Too large for one transaction: everything is copied and verified first, then deleted from the source.',
           )
         : l10n.t('Too large for one transaction: it is copied in steps.'),
     );
@@ -142,7 +145,9 @@ export function describeCopyOutcome(
     );
     if (isMove) {
       const left = formatCount(remaining);
-      sentences.push(l10n.t('Deleted here: {0}; still here: {1}.', formatCount(deleted), left));
+      sentences.push(
+        l10n.t('Deleted from the source: {0}; remaining: {1}.', formatCount(deleted), left),
+      );
     }
   } else {
     const done = describeDone(command, ends);

@@ -71,7 +71,9 @@ export async function askTtl(creation: Creation): Promise<void> {
   const { ui, draft } = creation;
   draft.ttl = await ui.input({
     ...questionOf(creation, 'ttl'),
-    prompt: l10n.t('Time without changes after which the server deletes it, with a unit: 30 s'),
+    prompt: l10n.t(
+      'How long it can go unchanged before the server deletes it, with a unit, such as 30 s',
+    ),
     placeholder: '5 min',
     value: draft.ttl,
     validate: (text) => {
@@ -88,7 +90,7 @@ export async function askData(creation: Creation): Promise<void> {
   const editor = sources.activeEditor();
   const items: PickItem<DataChoice>[] = [
     { label: l10n.t('No data'), value: 'none' },
-    { label: l10n.t('Type a text'), value: 'typed' },
+    { label: l10n.t('Enter text'), value: 'typed' },
     { label: l10n.t('From a file…'), value: 'file' },
     { label: l10n.t('From the clipboard'), value: 'clipboard' },
   ];
@@ -170,7 +172,7 @@ export async function askAcl(creation: Creation): Promise<void> {
           detail: l10n.t('Full access for your credentials, none for others.'),
           value: 'creator',
         },
-        { label: l10n.t('Like the parent'), detail: displayName(parent.path), value: 'parent' },
+        { label: l10n.t('Same as the parent'), detail: displayName(parent.path), value: 'parent' },
         { label: l10n.t('Custom…'), detail: 'scheme:id:cdrwa', value: 'custom' },
       ],
     });
@@ -193,14 +195,16 @@ async function takeAcl({ parent, draft }: Creation): Promise<string | undefined>
       draft.acl = CREATOR_ACL;
       return who === undefined || isAuthenticated(who)
         ? undefined
-        : l10n.t('This connection has no credentials, so the server knows no creator. Edit it.');
+        : l10n.t(
+            'This connection has no credentials, so the server cannot identify a creator. Edit the connection.',
+          );
     }
     case 'parent': {
       const { acl } = await client.getAcl(parent.path);
       draft.acl = acl;
       return isMasked(acl)
         ? l10n.t(
-            'The server shows the access list of {0} only in part, so it cannot be copied.',
+            'The server shows only part of the access list of {0}, so it cannot be copied.',
             displayName(parent.path),
           )
         : undefined;
@@ -230,7 +234,10 @@ function problemOfSize({ draft }: Creation): string | undefined {
   const { length } = draft.data;
   return length <= MAX_DATA_BYTES
     ? undefined
-    : l10n.t('The data has {0}, and a server takes 1 MiB. Nothing was sent.', bytes(length));
+    : l10n.t(
+        'The data is {0}, but a server accepts at most 1 MiB. Nothing was sent.',
+        bytes(length),
+      );
 }
 
 function nothing(error: unknown): undefined {
@@ -256,7 +263,7 @@ function createModes(): PickItem<CreateMode>[] {
     { label: l10n.t('Ephemeral, sequential'), detail: number, value: 'ephemeralSequential' },
     {
       label: l10n.t('Container'),
-      detail: l10n.t('Deleted by the server after its last child is gone. Since 3.5.'),
+      detail: l10n.t('Deleted by the server after its last child is gone. Requires 3.5 or later.'),
       value: 'container',
     },
     {

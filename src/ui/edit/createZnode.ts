@@ -100,7 +100,7 @@ async function explained(error: unknown, creation: Creation, path: ZPath): Promi
       case 'NoChildrenForEphemerals':
         return l10n.t('its parent is ephemeral and cannot have children');
       case 'EphemeralOnLocalSession':
-        return l10n.t('a local session of this server cannot own ephemeral znodes');
+        return l10n.t('a local session on this server cannot own ephemeral znodes');
       case 'NoAuth': {
         const above = draft.around.missing[0] ?? path;
         const denied = parentPath(above) ?? above;

@@ -57,7 +57,9 @@ export async function deleteZnodes(places: readonly Place[], ports: DeletePorts)
   }
   if (found.isTooLarge) {
     const count = formatCount(found.counts.znodes);
-    throw new Error(l10n.t('There are more than {0} znodes. Delete parts of them first.', count));
+    throw new Error(
+      l10n.t('There are more than {0} znodes. Delete smaller subtrees first.', count),
+    );
   }
   const isKept = await confirm(deletion, found);
   requireWritable(session.writer, target);
@@ -75,7 +77,7 @@ function begin(places: readonly Place[], ports: DeletePorts): Deletion {
   if (!first) throw new Error(l10n.t('Select a znode in the Clusters view first.'));
   const { connectionId } = first;
   if (places.some((place) => place.connectionId !== connectionId)) {
-    throw new Error(l10n.t('Select znodes of one connection only.'));
+    throw new Error(l10n.t('Select znodes from only one connection.'));
   }
   const target = targetOf(connectionId) ?? {
     name: connectionId,
@@ -100,8 +102,8 @@ function begin(places: readonly Place[], ports: DeletePorts): Deletion {
 function look({ ui, session, paths, perSecond }: Deletion): Promise<Survey> {
   const info = {
     title: l10n.t('Delete'),
-    message: l10n.t('Looking at {0}', namePaths(paths)),
-    detail: l10n.t('Nothing is deleted yet. Press Escape to stop.'),
+    message: l10n.t('Scanning {0}', namePaths(paths)),
+    detail: l10n.t('Nothing has been deleted yet. Press Escape to stop.'),
   };
   return ui.progress(info, (signal, tell) =>
     survey(session.client, paths, {

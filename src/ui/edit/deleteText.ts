@@ -31,7 +31,7 @@ export function previewDelete(survey: Survey): string[] {
   if (missing.length > 0) lines.push(l10n.t('Already gone: {0}.', namePaths(missing)));
   for (const obstacle of obstacles.slice(0, MOST_PATHS)) lines.push(describeObstacle(obstacle));
   if (obstacleCount > MOST_PATHS) {
-    lines.push(l10n.t('More obstacles: {0}.', obstacleCount - MOST_PATHS));
+    lines.push(l10n.t('More issues: {0}.', obstacleCount - MOST_PATHS));
   }
   return lines;
 }
@@ -78,11 +78,11 @@ function describeObstacle({ kind, path }: Obstacle): string {
   const name = displayName(path);
   switch (kind) {
     case 'unlistable':
-      return l10n.t('No permission to list the children of {0}, so it stays.', name);
+      return l10n.t('No permission to list the children of {0}, so it is not deleted.', name);
     case 'undeletable':
-      return l10n.t('No permission to delete the children of {0}, so they stay.', name);
+      return l10n.t('No permission to delete the children of {0}, so they are kept.', name);
     case 'quota':
-      return l10n.t('{0} has a quota, which stays.', name);
+      return l10n.t('{0} has a quota, which is not removed.', name);
     default:
       return assertNever(kind);
   }
@@ -95,7 +95,7 @@ export function describeOutcome(paths: readonly ZPath[], outcome: DeleteOutcome)
   if (stop) sentences.push(l10n.t('The deletion stopped: {0}.', describeStop(stop)));
   sentences.push(
     stop
-      ? l10n.t('Deleted: {0}; still there: {1}.', formatCount(deleted), formatCount(remaining))
+      ? l10n.t('Deleted: {0}; remaining: {1}.', formatCount(deleted), formatCount(remaining))
       : deleted <= paths.length
         ? l10n.t('Deleted {0}.', namePaths(paths))
         : l10n.t('Deleted {0} ({1}).', namePaths(paths), countZnodes(deleted)),
@@ -104,7 +104,7 @@ export function describeOutcome(paths: readonly ZPath[], outcome: DeleteOutcome)
     sentences.push(l10n.t('Deleted by somebody else in the meantime: {0}.', formatCount(vanished)));
   }
   if (unknown > 0) {
-    sentences.push(l10n.t('No answer, so unknown: {0}.', formatCount(unknown)));
+    sentences.push(l10n.t('No response, outcome unknown: {0}.', formatCount(unknown)));
   }
   if (unkept > 0) {
     const count = countZnodes(unkept);

@@ -22,7 +22,7 @@ export async function explainRefusal(
     identity ??
     l10n.t('not signed in');
   const missing = l10n.t(
-    'it requires the permission {0} on {1}, and this connection is {2}',
+    'it requires the {0} permission on {1}, and this connection is {2}',
     namePermission(permission),
     displayName(path),
     us,

@@ -11,7 +11,7 @@ export function problemOfName(name: string, parent: ZPath): string | undefined {
       return undefined;
     case 'notAbsolute':
     case 'trailingSlash':
-      return l10n.t('A name does not end with /. Remove it.');
+      return l10n.t('A name cannot end with /. Remove it.');
     case 'emptySegment':
       return l10n.t('There is no name between two slashes. Remove one of them.');
     case 'relativeSegment':

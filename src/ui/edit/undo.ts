@@ -132,7 +132,7 @@ class Undoing {
     const info = {
       title: l10n.t('Undo'),
       message: l10n.t('Comparing with the current state'),
-      detail: l10n.t('Nothing is changed yet. Press Escape to stop.'),
+      detail: l10n.t('Nothing has been changed yet. Press Escape to stop.'),
     };
     return ui.progress(info, (signal) =>
       planRestore(this.session.client, this.record, new Pacer({ perSecond: perSecond(), signal })),
@@ -209,7 +209,7 @@ class Undoing {
     const [first] = refused;
     if (refused.every(isForGood)) await undo.remove(id);
     if (!first) {
-      const message = l10n.t('Nothing to undo: everything is already as before.');
+      const message = l10n.t('Nothing to undo: everything is already in its previous state.');
       return ui.notify({ severity: 'info', message });
     }
     const isOthers = first.why === 'changed' || first.why === 'exists';
@@ -226,7 +226,7 @@ class Undoing {
     ui.notify({
       severity: 'warning',
       message: l10n.t(
-        'Nothing was undone, because {0} was changed after you. Your earlier value is on the left.',
+        'Nothing was undone, because {0} was modified after your change. Your earlier value is on the left.',
         displayName(first.path),
       ),
       actions: [{ label: l10n.t('Restore Anyway'), command: Commands.znodeRestoreValue, argument }],

@@ -28,7 +28,7 @@ export async function confirmPlace(
     message:
       then === undefined
         ? l10n.t('It is not known which servers “{0}” was done on.', change)
-        : l10n.t('“{0}” was done on other servers.', change),
+        : l10n.t('“{0}” was done on different servers.', change),
     detail: [
       ...(then === undefined ? [] : [l10n.t('Done on: {0}', then)]),
       l10n.t('{0} now connects to: {1}', entry.connectionName, now ?? ''),

@@ -47,10 +47,10 @@ export function previewRestore(plan: RestorePlan): string[] {
   const from = (source: 'parent' | 'creator'): number =>
     creates.filter(({ aclFrom }) => aclFrom === source).length;
   const unknownKinds = creates.filter(({ mode }) => mode.kind === 'lasting').length;
-  add(creates.length, (count) => l10n.t('Created again: {0}.', count));
+  add(creates.length, (count) => l10n.t('Re-created: {0}.', count));
   add(updates.length, (count) => l10n.t('Reset to the previous value: {0}.', count));
   add(deletes.length, (count) => l10n.t('Deleted (created by the change): {0}.', count));
-  add(settled, (count) => l10n.t('Already as before: {0}.', count));
+  add(settled, (count) => l10n.t('Already in the previous state: {0}.', count));
   add(from('parent'), (count) =>
     l10n.t('The access list could not be read; copied from the parent: {0}.', count),
   );
@@ -71,7 +71,7 @@ export function describeRestore(outcome: ApplyOutcome): string {
   const restored = created + updated;
   if (stop) {
     return l10n.t(
-      'The restore stopped: {0}. Restored or deleted: {1}; not yet: {2}.',
+      'The restore stopped: {0}. Restored or deleted: {1}; remaining: {2}.',
       describeStop(stop),
       countZnodes(restored + deleted),
       formatCount(remaining),

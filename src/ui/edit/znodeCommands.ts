@@ -73,9 +73,12 @@ function describeIdentities(
     return l10n.t('Signed in to {0} as {1}.', name, names.join(', '));
   }
   return identity === undefined
-    ? l10n.t('The server cannot tell you (it is older than 3.7), and {0} has no credentials.', name)
+    ? l10n.t(
+        'The server cannot report your identity (it is older than 3.7), and {0} has no credentials.',
+        name,
+      )
     : l10n.t(
-        'The server cannot tell you (it is older than 3.7). {0} signs in as {1}.',
+        'The server cannot report your identity (it is older than 3.7). {0} signs in as {1}.',
         name,
         identity,
       );
@@ -88,7 +91,10 @@ const dataSources: DataSources = {
     if (!info.isFile()) throw new Error(l10n.t('{0} is not a file.', path));
     const refuse = (length: number): Error =>
       new Error(
-        l10n.t('The file has {0}, and a server takes 1 MiB. Nothing was sent.', bytes(length)),
+        l10n.t(
+          'The file is {0}, but a server accepts at most 1 MiB. Nothing was sent.',
+          bytes(length),
+        ),
       );
     if (info.size > maxBytes) throw refuse(info.size);
     const data = await readFile(path);

@@ -51,7 +51,7 @@ function latency({ lifetime }: ServerSample, { window }: Surroundings) {
   const since =
     all &&
     l10n.t(
-      'mean {0}, most {1} since start or reset',
+      'mean {0}, max {1} since start or reset',
       milliseconds(all.avgMs),
       milliseconds(all.maxMs),
     );

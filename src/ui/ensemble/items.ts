@@ -167,7 +167,7 @@ export function renderSession({ session, ephemerals, ...node }: SessionNode): vs
       : [l10n.t('Times out after {0} ms', session.timeoutMs)]),
     ...(session.received === undefined
       ? []
-      : [l10n.t('{0} packets received, {1} waiting', session.received, session.queued ?? 0)]),
+      : [l10n.t('{0} packets received, {1} queued', session.received, session.queued ?? 0)]),
     ...(operation === '' ? [] : [l10n.t('Last operation: {0}', displayName(operation))]),
   ].join('\n');
   item.iconPath = icon(owned > 0 ? 'pulse' : 'account');

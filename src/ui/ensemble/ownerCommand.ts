@@ -130,8 +130,8 @@ function whereUnknown({ sessionId, refusal }: Owner, isComplete: boolean): PickI
         ? l10n.t('No server has a connection for this session')
         : l10n.t('No server in the connect string has a connection for this session'),
       description: isComplete
-        ? l10n.t('its client is gone or is changing servers; the session will time out')
-        : l10n.t('its client is gone, or uses another server of the ensemble'),
+        ? l10n.t('its client is gone or is switching servers; the session will time out')
+        : l10n.t('its client is gone or is using another server in the ensemble'),
       icon: 'debug-disconnect',
       value: { copy: formatSessionId(sessionId) },
     };

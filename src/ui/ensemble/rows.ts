@@ -76,7 +76,7 @@ export function refusalNotes(
 }
 
 function refusalText({ source, remedy }: Refusal): string {
-  if (remedy === undefined) return l10n.t('{0} does not answer', source);
+  if (remedy === undefined) return l10n.t('{0} is not responding', source);
   return l10n.t('{0} is not allowed: add {1} to {2}', source, remedy.line, remedy.to);
 }
 
@@ -87,5 +87,5 @@ function remedyLines({ to }: Remedy, isAlone: boolean): string[] {
   // A ClickHouse Keeper has no AdminServer.
   if (to !== 'zoo.cfg') return [restart];
   const setting = `${PREFIX}.${Settings.adminPort}`;
-  return [restart, l10n.t('The AdminServer reports it too; its port is set by {0}.', setting)];
+  return [restart, l10n.t('The AdminServer also reports this; its port is set by {0}.', setting)];
 }

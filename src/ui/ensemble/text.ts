@@ -65,9 +65,9 @@ export function describeLopsided(lopsided: NonNullable<Balance['lopsided']>): {
     text:
       of === 'connections'
         ? l10n.t('{0} has {1} × its share of connections', address, short(factor))
-        : l10n.t('{0} answers {1} × its share of requests', address, short(factor)),
+        : l10n.t('{0} handles {1} × its share of requests', address, short(factor)),
     detail: l10n.t(
-      'Clients do not move back on their own after a server returns. Give every client the full connect string, and restart the clients one after another so that they choose a server again.',
+      'Clients do not move back on their own after a server returns. Give every client the full connect string, and restart the clients one at a time so that they choose a server again.',
     ),
   };
 }

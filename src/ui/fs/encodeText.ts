@@ -11,7 +11,7 @@ export function describeEncodeProblem(problem: EncodeProblem): string {
       return l10n.t('This text cannot be encoded as {0} without loss.', problem.step);
     default:
       return l10n.t(
-        'The encoding {0} of this znode has no code for {1}.',
+        'This znode’s encoding, {0}, cannot represent {1}.',
         problem.charset,
         displayName(problem.character),
       );

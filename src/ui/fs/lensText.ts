@@ -37,7 +37,7 @@ export function describeReadOnly({
 }: Pick<Shown, 'readOnly' | 'problem'>): string | undefined {
   switch (readOnly) {
     case 'mixedLineEnds':
-      return l10n.t('Read-only: it mixes line endings, which an editor would unify');
+      return l10n.t('Read-only: it has mixed line endings, which an editor would normalize');
     case 'carriageReturns':
       return l10n.t(
         'Read-only: its lines end with carriage returns only, which an editor would replace',
@@ -47,10 +47,12 @@ export function describeReadOnly({
     case 'layout':
       return l10n.t('Read-only: its base64 has unusual formatting');
     case 'charset':
-      return l10n.t('Read-only: some characters have several codes in this encoding');
+      return l10n.t(
+        'Read-only: some characters can be encoded in more than one way in this encoding',
+      );
     case 'rule':
       return l10n.t(
-        'Read-only: the data does not match the setting values.decoders: {0}',
+        'Read-only: the data does not match the values.decoders setting: {0}',
         why(problem),
       );
     case 'binary':
@@ -66,6 +68,6 @@ function why(problem: DecodeProblem | undefined): string {
   const { step, kind, charset } = problem;
   if (step === 'charset') return l10n.t('invalid {0}', charset ?? '');
   return kind === 'damaged'
-    ? l10n.t('not {0}, or damaged', step)
-    : l10n.t('{0} of more than {1}', step, bytes(MAX_UNPACKED_BYTES));
+    ? l10n.t('not {0}, or corrupted', step)
+    : l10n.t('{0} data larger than {1}', step, bytes(MAX_UNPACKED_BYTES));
 }

@@ -32,11 +32,11 @@ export async function recreate(
   const missing = await missingAbove(session, path);
   const detail = [
     l10n.t(
-      'Connection: {0}. You can create it again with this text, as a persistent znode with the access list of its parent.',
+      'Connection: {0}. You can re-create it with this text, as a persistent znode with its parent’s access list.',
       nameOf(session.id),
     ),
     ...(missing.length > 0
-      ? [l10n.t('Also created again, without data: {0}', missing.join(', '))]
+      ? [l10n.t('Also re-created, without data: {0}', missing.join(', '))]
       : []),
   ];
   const actions = [{ label: l10n.t('Create Again'), value: true }];

@@ -73,7 +73,7 @@ export async function saveZnode(
       isAsked = true; // of this connection, by its name
     }
     isAsked ||= await ports.agrees(address);
-    if (!isAsked) return { kind: 'cancelled', reason: l10n.t('The save was cancelled.') };
+    if (!isAsked) return { kind: 'cancelled', reason: l10n.t('The save was canceled.') };
     const { version } = agreed;
     try {
       const after = await recordOverwrite(ports.undo, who, path, present, data, () =>
@@ -99,13 +99,13 @@ async function read({ client }: Session, path: ZPath): Promise<Present | undefin
 }
 
 function changedText(path: ZPath, present: ZnodeStat, base: Base | undefined): string {
-  if (!base) return l10n.t('It is not known which version of {0} this text was made from.', path);
+  if (!base) return l10n.t('It is not known which version of {0} this text is based on.', path);
   if (base.czxid !== present.czxid) {
-    return l10n.t('{0} was deleted and created again since you opened it.', path);
+    return l10n.t('{0} has been deleted and re-created since you opened it.', path);
   }
   const [yours, theirs] = [base.version, present.version];
   return l10n.t(
-    '{0} was changed since you opened it: yours is version {1}, now it is {2}.',
+    '{0} has changed since you opened it: you have version {1}, and the current version is {2}.',
     path,
     yours,
     theirs,
@@ -131,7 +131,7 @@ function askAboutConflict(
 /** Servers compare versions only, so that this is known when it has happened. */
 function tellReplaced({ id }: Session, path: ZPath, { ui, nameOf }: SavePorts): void {
   void ui.decide({
-    message: l10n.t('{0} was deleted and created again just before you saved it.', path),
+    message: l10n.t('{0} was deleted and re-created just before you saved it.', path),
     detail: l10n.t(
       'Connection: {0}. Your text replaced the text of the new znode, which cannot be restored.',
       nameOf(id),

@@ -72,7 +72,7 @@ export class SaveActions {
 function describeSaveChange(change: SaveChange): string {
   switch (change.kind) {
     case 'byteOrderMark':
-      return l10n.t('A byte order mark was added (encoding of the editor).');
+      return l10n.t('A byte order mark was added (the editor’s encoding).');
     case 'finalLineEnd':
       return l10n.t('A final newline was added (files.insertFinalNewline).');
     case 'finalLineEndsTrimmed':

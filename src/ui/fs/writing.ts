@@ -179,7 +179,7 @@ export class Writing implements Disposable {
       after,
     );
     if (chosen === undefined)
-      throw vscode.FileSystemError.Unavailable(l10n.t('The save was cancelled.'));
+      throw vscode.FileSystemError.Unavailable(l10n.t('The save was canceled.'));
     return chosen === after ? content : new TextEncoder().encode(chosen);
   }
 
@@ -234,7 +234,10 @@ function refuseReadOnly({ session, path }: Address): void {
   throw vscode.FileSystemError.NoPermissions(
     refusal === 'readOnlyConnection'
       ? l10n.t('{0} was not saved: its connection is read-only.', path)
-      : l10n.t('{0} was not saved: the server has lost its ensemble and only serves reads.', path),
+      : l10n.t(
+          '{0} was not saved: the server has lost contact with its ensemble and only serves reads.',
+          path,
+        ),
   );
 }
 

@@ -16,7 +16,7 @@ export interface PlanCreation extends SourcePorts {
 export async function createPlan({ ui, memento, ...ports }: PlanCreation): Promise<void> {
   const folders = planFolders();
   if (folders.length === 0) {
-    offerFolder(ui, l10n.t('A plan is a file of the workspace. Open a folder first.'));
+    offerFolder(ui, l10n.t('A plan is saved as a file in the workspace. Open a folder first.'));
     return;
   }
   const { path, text, folder } = await askForPlan({

@@ -32,7 +32,7 @@ export class WorkspaceFolder implements PlanFolder {
       case 'outside':
         return {
           problem: l10n.t(
-            'A link on the way leads out of the folder {0}. Enter another path.',
+            'A link in this path points outside the folder {0}. Enter another path.',
             this.name,
           ),
         };

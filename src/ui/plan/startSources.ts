@@ -54,9 +54,9 @@ async function cfgFiles(): Promise<vscode.Uri[]> {
 function liveSource(ports: SourcePorts, id: string, hosts: string): StartSource {
   const name = ports.nameOf(id) ?? id;
   return {
-    label: l10n.t('Measured values of {0}', name),
+    label: l10n.t('Measured values from {0}', name),
     detail: l10n.t(
-      'What {0} carries now, and its fsync time, by two samples {1} s apart.',
+      'The current load and fsync time of {0}, from two samples {1} s apart.',
       hosts,
       SECONDS,
     ),
@@ -91,7 +91,10 @@ async function measured(
   return startValues(
     measuredInputs(initial.input, measurement, l10n.t('on {0}', name)),
     (from) => l10n.t('From {0}.', from),
-    l10n.t('No server of {0} answers mntr or the AdminServer: nothing is known of its load.', name),
+    l10n.t(
+      'No server of {0} responds to mntr or AdminServer requests, so its load is unknown.',
+      name,
+    ),
   );
 }
 
@@ -109,12 +112,12 @@ function cfgSource(uri: vscode.Uri): StartSource {
       const values = startValues(
         cfgInputs(parseZooCfg(whole.text)),
         (from) => l10n.t('From {0} in {1}.', from, name),
-        l10n.t('{0} has no key that a plan knows.', name),
+        l10n.t('{0} has no keys that a plan can use.', name),
       );
       if (whole.missing === undefined) return values;
       const { missing } = whole;
       const warning = l10n.t(
-        '{0} of {1} cannot be read beside it: voters are not known.',
+        '{0} cannot be read from the folder of {1}, so the voters are unknown.',
         missing,
         name,
       );

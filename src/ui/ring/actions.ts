@@ -87,7 +87,7 @@ export class RingActions {
     const { preset, placements } = await identifyRing(text, ring.members, ui);
     const options = placements[0]?.options ?? {};
     ring.choose({ ...ring.choices, preset: preset.id, options });
-    const message = l10n.t('{0} places these keys where they were seen.', preset.title);
+    const message = l10n.t('{0} matches the observed placement of these keys.', preset.title);
     ui.notify({ severity: 'info', message });
   }
 
@@ -159,7 +159,7 @@ export class RingActions {
 
   private async saveImage(format: 'svg' | 'png', bytes: unknown): Promise<void> {
     const image = checkImage(format, bytes);
-    if (!image) throw new Error(l10n.t('The picture could not be created.'));
+    if (!image) throw new Error(l10n.t('The image could not be created.'));
     const uri = await saveAs(`ring.${format}`, { [format.toUpperCase()]: [format] });
     if (uri) await vscode.workspace.fs.writeFile(uri, image);
   }

@@ -30,11 +30,11 @@ export function describeCarried(
   const server = members.find(({ child }) => child === baseName(path));
   const after = server && tryWhatIf(now, { ...NOTHING_TRIED, removed: [nameOf(server)] });
   if (!after) return undefined;
-  if (isProblems(after)) return l10n.t('The only server of a hash ring.');
+  if (isProblems(after)) return l10n.t('The only server in a hash ring.');
   const { moved } = movement(now, after);
   const [before, then] = [now, after].map((placement) => fullest(placement, choices.rates));
   return l10n.t(
-    'In its hash ring, {0} of the keys would move without it, and the fullest server would go from {1} to {2}.',
+    'Without it, {0} of the keys in its hash ring would move, and the most loaded server would go from {1} to {2}.',
     percent(moved),
     before ?? '',
     then ?? '',

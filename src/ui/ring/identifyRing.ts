@@ -30,7 +30,9 @@ export async function identifyRing(
   const [only] = fits;
   if (!only) {
     throw new Error(
-      l10n.t('No known program places these keys like this. Are the servers in its order?'),
+      l10n.t(
+        'No known program places these keys this way. Are the servers in the same order as in your program?',
+      ),
     );
   }
   const key = fits.length === 1 ? undefined : decidingKey(fits);
@@ -38,7 +40,10 @@ export async function identifyRing(
   if (key === undefined) return only;
   return ui.pick({
     title: l10n.t('Identify Ring'),
-    placeholder: l10n.t('Several fit. Where the key {0} is would tell more.', key),
+    placeholder: l10n.t(
+      'Several programs match. Knowing which server has the key {0} would narrow it down.',
+      key,
+    ),
     items: fits.map((fit) => ({
       label: fit.preset.title,
       description: Object.entries(fit.options)
@@ -58,7 +63,7 @@ function seenKeys(text: string, servers: readonly Server[]): SeenKey[] {
     const server = line.slice(tab + 1);
     if (tab >= 0 && known.has(server)) return [{ key: encodeUtf8(line.slice(0, tab)), server }];
     throw new Error(
-      l10n.t('Line {0} has to be a key, a tab and one of the servers of this ring.', index + 1),
+      l10n.t('Line {0} must contain a key, a tab, and one of this ring’s servers.', index + 1),
     );
   });
 }

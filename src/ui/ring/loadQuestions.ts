@@ -36,10 +36,10 @@ export async function chooseLoad(
   if (!found) return undefined;
   const { load, without } = found;
   if (Object.keys(load).length === 0) {
-    throw new Error(l10n.t('No load for the servers of this ring was found there.'));
+    throw new Error(l10n.t('No load data for this ring’s servers was found there.'));
   }
   if (without > 0 && from === 'field') {
-    const message = l10n.t('{0} servers do not have this number.', without);
+    const message = l10n.t('{0} servers have no number in this field.', without);
     ui.notify({ severity: 'warning', message });
   }
   return load;

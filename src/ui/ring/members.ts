@@ -79,7 +79,7 @@ export class MemberSource implements Disposable {
     const membership = parseMembers(found, { path: this.path, children: this.inputs(names) });
     const rest: MemberProblem[] = all.slice(MAX_CHILDREN, MAX_CHILDREN + 1).map((child) => ({
       child,
-      reason: l10n.t('not read, like {0} more', all.length - MAX_CHILDREN - 1),
+      reason: l10n.t('not read, along with {0} more', all.length - MAX_CHILDREN - 1),
     }));
     return {
       kind: found,

@@ -78,7 +78,7 @@ export class RingQuestions {
       prompt: l10n.t('The path of the znode, such as /services/cache'),
       value: pathIn?.(session.id) ?? '',
       validate: (text) =>
-        parsePath(text) ? undefined : l10n.t('A path starts with / and does not end with /.'),
+        parsePath(text) ? undefined : l10n.t('A path must start with / and must not end with /.'),
     });
     return { connection: session.id, path };
   }
@@ -158,7 +158,7 @@ export class RingQuestions {
     if (open.length === 1) return only.read();
     const chosen = await ui.pick({
       title,
-      placeholder: l10n.t('Choose the text with the keys'),
+      placeholder: l10n.t('Choose the document with the keys'),
       items: open.map((text) => ({ label: text.label, value: text })),
     });
     return chosen.read();

@@ -152,5 +152,5 @@ function emptyMessage({ choices, feed }: RingState): string {
   if (feed.kind === undefined) {
     return l10n.t('No servers found here. If the children are servers, choose their format.');
   }
-  return l10n.t('No servers are registered here now.');
+  return l10n.t('No servers are currently registered here.');
 }

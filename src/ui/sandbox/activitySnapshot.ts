@@ -61,12 +61,12 @@ export function activitySnapshot(
 }
 
 function charts(seconds: number): DashboardChart[] {
-  const hint = l10n.t('Mean of {0} s, by subtree.', formatCount(seconds));
-  const whole = { unit: '1', hint: l10n.t('In {0} s.', formatCount(seconds)) } as const;
+  const hint = l10n.t('Mean over {0} s, by subtree.', formatCount(seconds));
+  const whole = { unit: '1', hint: l10n.t('Per {0} s.', formatCount(seconds)) } as const;
   return [
     { id: 'writes', title: l10n.t('Writes'), unit: '1/s', hint, hasTotal: true },
     { id: 'bytes', title: l10n.t('Data written'), unit: 'B/s', hint, hasTotal: true },
-    { id: 'errors', title: l10n.t('Refused writes'), ...whole, hasTotal: true, isWhole: true },
+    { id: 'errors', title: l10n.t('Rejected writes'), ...whole, hasTotal: true, isWhole: true },
     { id: 'opened', title: l10n.t('Sessions opened'), ...whole, hasTotal: true, isWhole: true },
     { id: 'expired', title: l10n.t('Sessions expired'), ...whole, hasTotal: true, isWhole: true },
   ];
@@ -118,7 +118,7 @@ function transactionsOf({ meanBytes, mostBytes, errors }: Activity): DashboardTa
       [l10n.t('Mean size in the log'), bytes(Math.round(meanBytes))],
       [l10n.t('Largest'), bytes(mostBytes)],
       ...refused.map(([code, count]) => [
-        l10n.t('Refused: {0}', ZkError.fromServer(code, '').code),
+        l10n.t('Rejected: {0}', ZkError.fromServer(code, '').code),
         formatCount(count),
       ]),
     ],

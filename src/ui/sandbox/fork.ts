@@ -49,8 +49,8 @@ export async function forkIntoSandbox(
     message: [
       stop
         ? l10n.t('Stopped: {0}.', describeStop(stop))
-        : l10n.t('The sandbox has {0} as in {1}.', displayName(path, 60), target.name),
-      l10n.t('Changed there: {0}.', countZnodes(created + updated + deleted)),
+        : l10n.t('The sandbox now has a copy of {0} from {1}.', displayName(path, 60), target.name),
+      l10n.t('Changed in the sandbox: {0}.', countZnodes(created + updated + deleted)),
       ...describeRefusals(refused),
     ].join(' '),
   });

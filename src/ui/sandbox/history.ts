@@ -67,7 +67,12 @@ export class History implements Disposable {
     const { path } = row.change;
     const chroot = startOf(live);
     if (!isWithin(path, chroot)) {
-      throw new Error(l10n.t('{0} is outside of what this connection shows.', displayName(path)));
+      throw new Error(
+        l10n.t(
+          '{0} is outside the part of the tree that this connection shows.',
+          displayName(path),
+        ),
+      );
     }
     const { id } = await this.goTo(row);
     await vscode.commands.executeCommand(
@@ -86,7 +91,7 @@ export class History implements Disposable {
   private async folderFor(liveId: string, name: string): Promise<OpenFolder> {
     const before = this.chosen.get(liveId);
     if (before && this.folders.get(before.id) === before) return before;
-    const title = l10n.t('Data Folder of a Server of {0}', name);
+    const title = l10n.t('Choose a Server’s Data Folder for {0}', name);
     const folder = (await this.chooseOpen(title)) ?? (await this.openAnother(title));
     this.chosen.set(liveId, folder);
     return folder;
@@ -120,10 +125,10 @@ export class History implements Disposable {
       throw new Error(l10n.t('Connect to {0} first.', nameOf(this.live)));
     }
     const [first, ...more] = sessions.all().filter(({ id }) => !this.folders.get(id));
-    if (!first) throw new Error(l10n.t('Connect to the ensemble to restore it to first.'));
+    if (!first) throw new Error(l10n.t('First connect to the ensemble you want to restore it to.'));
     if (more.length === 0) return first;
     return ui.pick({
-      title: l10n.t('Take Over'),
+      title: l10n.t('Restore from History'),
       placeholder: l10n.t('Choose the connection to restore it to'),
       items: [first, ...more].map((session) => ({ label: nameOf(session.id), value: session })),
     });

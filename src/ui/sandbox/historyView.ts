@@ -47,7 +47,7 @@ export class HistoryView implements vscode.TreeDataProvider<ChangeRow>, Disposab
     this.view.message = isCut
       ? l10n.t('Only the last {0} changes are shown.', formatCount(all.length))
       : all.length === 0
-        ? l10n.t('The log has no change of it.')
+        ? l10n.t('The log contains no changes to this znode.')
         : '';
     await vscode.commands.executeCommand('setContext', ContextKeys.hasHistory, true);
     await vscode.commands.executeCommand(`${Views.history}.focus`);
@@ -115,6 +115,6 @@ function detailsOf({ zxid, session, owned }: PastChange, client: string | undefi
     l10n.t('Transaction {0}', formatZxid(zxid)),
     l10n.t('Session {0}', formatSessionId(session)),
     ...(client === undefined ? [] : [l10n.t('By {0}', displayName(client))]),
-    ...(names === '' ? [] : [l10n.t('It held {0}', names)]),
+    ...(names === '' ? [] : [l10n.t('It owned {0}', names)]),
   ];
 }

@@ -13,7 +13,7 @@ export async function typeMoment(ui: UserInput, title: string, value = ''): Prom
   const text = await ui.input({
     title,
     value,
-    prompt: l10n.t('A zxid or a time. Leave it empty for the latest moment.'),
+    prompt: l10n.t('A zxid or a time. Leave empty for the latest moment.'),
     placeholder: '0x4b3, 2026-12-24T18:00Z',
     validate: (typed) =>
       typed.trim() === '' || parseMoment(typed.trim())
@@ -40,7 +40,7 @@ export async function chooseMoment(
   };
   const at = await ui.pick<At | 'typed'>({
     title,
-    placeholder: l10n.t('Choose what happened to see the znodes just before it'),
+    placeholder: l10n.t('Choose an event to see the znodes just before it'),
     items: [
       { label: l10n.t('Enter a Time or Zxid…'), icon: 'calendar', value: 'typed' },
       step(l10n.t('One Transaction Back'), 'arrow-left', zxid - 1n),

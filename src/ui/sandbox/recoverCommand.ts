@@ -14,7 +14,7 @@ export async function recoverEnsemble({
   readonly workerFile: string;
 }): Promise<void> {
   const folders = await vscode.window.showOpenDialog({
-    title: l10n.t('Data Folders That Are Left of the Servers'),
+    title: l10n.t('Choose the Servers’ Remaining Data Folders'),
     canSelectFolders: true,
     canSelectFiles: false,
     canSelectMany: true,

@@ -82,26 +82,26 @@ export function recoverySteps(folders: readonly FoundFolder[]): string {
   );
   const steps = [
     l10n.t(
-      'If a majority of the servers still runs, do less: stop only the damaged server, move its `version-2` away, from `dataLogDir` too where that is set, and start it. It gets everything from the leader. The rest of this file is for a lost majority.',
+      'If a majority of the servers is still running, the fix is simpler: stop only the damaged server, move its `version-2` aside (also in `dataLogDir`, if set), and start it. It gets everything from the leader. The rest of this file applies only if the majority is lost.',
     ),
-    l10n.t('Keep clients away, and stop **every** server of the ensemble.'),
+    l10n.t('Block client access, and stop **every** server in the ensemble.'),
     l10n.t(
-      'On every server, move `version-2` away from `dataDir`, and from `dataLogDir` where that is set: `mv version-2 version-2.before`. Delete nothing. Leave `myid` where it is.',
+      'On every server, move `version-2` aside in `dataDir`, and in `dataLogDir` if set: `mv version-2 version-2.before`. Do not delete anything. Leave `myid` where it is.',
     ),
     l10n.t(
-      'Copy `version-2` of {0} to the `dataDir` of **every** server, with the owner that it had. Where `dataLogDir` is set, its `log.*` files go there. No server may start empty: a majority of empty servers elects an empty leader, and what the others have is lost.',
+      'Copy `version-2` from {0} to the `dataDir` of **every** server, preserving file ownership. If `dataLogDir` is set, put the `log.*` files there. Do not let any server start empty: a majority of empty servers elects an empty leader, and the data on the others is lost.',
       shown(newest),
     ),
     l10n.t('Start all servers.'),
     l10n.t(
-      'If a server ends with “CRC check failed”, its log is damaged. Stop all, move the damaged `log.*` away on every server, and start again. What it had comes back in the last step.',
+      'If a server exits with “CRC check failed”, its log is damaged. Stop all servers, move the damaged `log.*` aside on every server, and start them again. You recover its contents in the last step.',
     ),
     l10n.t(
-      'Ask each server with `echo srvr | nc HOST 2181`. One is the leader, all others are followers, and each has about {0} znodes. Ephemeral ones go with their sessions.',
+      'Check each server with `echo srvr | nc HOST 2181`. One should be the leader, all others followers, and each should have about {0} znodes. Ephemeral znodes disappear when their sessions end.',
       formatCount(newest.znodes),
     ),
     l10n.t(
-      'Let clients in. To see whether anything is missing, open {0} with *Open Data Folder…* and compare it with the ensemble by *Compare Subtrees…*. It ends at {1}.',
+      'Allow client access again. To see whether anything is missing, open {0} with *Open Data Folder…* and compare it with the ensemble using *Compare Subtrees…*. Its last transaction is {1}.',
       shown(newest),
       last,
     ),

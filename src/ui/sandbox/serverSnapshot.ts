@@ -25,7 +25,7 @@ export async function openServerSnapshot(
   const agreed = await ui.confirm({
     message: l10n.t('Take a snapshot of {0}?', address),
     detail: l10n.t(
-      'The server also keeps it in its own data folder. When it purges old snapshots, the oldest ones and the history that they begin may go sooner.',
+      'The server also keeps it in its own data folder. When the server purges old snapshots, the oldest ones and the history that starts with them may be removed sooner.',
     ),
     action: l10n.t('Take Snapshot'),
   });
@@ -47,7 +47,10 @@ export async function openServerSnapshot(
       if (!ServerCommandError.is(error, 'NotAllowed')) throw error;
       const login = await ui.input({
         title: l10n.t('Open Snapshot of Server'),
-        prompt: l10n.t('{0}. Enter its name and password as name:password.', error.message),
+        prompt: l10n.t(
+          '{0}. Enter the credentials of such a user as name:password.',
+          error.message,
+        ),
         password: true,
         validate: (text) =>
           /^[^:\r\n]+:[^\r\n]+$/.test(text) ? undefined : l10n.t('Enter name:password.'),

@@ -67,7 +67,7 @@ export class WindowSandbox {
       items: [
         {
           label: l10n.t('Live sample data'),
-          detail: l10n.t('Services join and leave, settings change, and locks are passed on'),
+          detail: l10n.t('Services join and leave, settings change, and locks change hands'),
           icon: 'pulse',
           value: 'churn',
         },

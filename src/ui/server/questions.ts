@@ -57,7 +57,7 @@ function nameTheSetting(error: unknown): never {
   if (!(error instanceof ServerCommandError) || error.code !== 'ConnectionFailed') throw error;
   const setting = `${PREFIX}.${Settings.adminPort}`;
   const message = l10n.t(
-    'The AdminServer does not answer: {0}. Its port is set by “{1}”.',
+    'The AdminServer is not responding: {0}. Its port is set by “{1}”.',
     error.message,
     setting,
   );

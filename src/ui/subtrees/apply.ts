@@ -59,13 +59,13 @@ export async function applyDifferences(
   if (risks.includes('ledgers')) {
     throw new Error(
       l10n.t(
-        'Bookies delete the data of ledgers that are missing below /ledgers, so it is never changed. Deselect it.',
+        'Bookies delete the data of any ledger that is missing from /ledgers, so that path is never changed. Deselect it.',
       ),
     );
   }
   const ui = askingFor(target, ports.ui);
   const applying = { ...ports, ui, session, target, top };
-  const plan = await ports.work(l10n.t('Looking at {0}', displayName(top)), (signal) =>
+  const plan = await ports.work(l10n.t('Scanning {0}', displayName(top)), (signal) =>
     planTakeOver(session.client, differences, { top, pacer: pacerOf(ports, signal) }),
   );
   const who = await whoAmI(session.client).catch(() => undefined);
@@ -136,9 +136,11 @@ function describeLockout(
   if (losses.length === 0) return [];
   return [
     losses.some(({ isCertain }) => isCertain)
-      ? l10n.t('You will lock yourself out: this connection could not change the list again.')
+      ? l10n.t(
+          'You will lock yourself out: this connection will not be able to change the list again.',
+        )
       : l10n.t(
-          'You might lock yourself out: it is unknown whether this connection could change the list again.',
+          'You might lock yourself out: this connection may not be able to change the list again.',
         ),
   ];
 }

@@ -57,7 +57,10 @@ export class ChangesView implements vscode.TreeDataProvider<ChangeNode>, Disposa
     this.store.add(
       ports.sessions.onDidChangeZnodes(({ connectionId, changes }) => {
         const isMeant = changes.some(({ path }) => this.isOutdatedBy(connectionId, path));
-        if (isMeant) this.view.message = l10n.t('Changed since. Compare again to see it.');
+        if (isMeant)
+          this.view.message = l10n.t(
+            'Znodes have changed since this comparison. Compare again to see the changes.',
+          );
       }),
     );
   }

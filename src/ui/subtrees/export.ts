@@ -87,13 +87,13 @@ function tellExported(
 ): void {
   const sentences = [l10n.t('Exported {0}.', countZnodes(znodes))];
   if (ephemerals > 0) {
-    sentences.push(l10n.t('Ephemeral, left out: {0}.', formatCount(ephemerals)));
+    sentences.push(l10n.t('Skipped (ephemeral): {0}.', formatCount(ephemerals)));
   }
   if (unreadable > 0) {
-    sentences.push(l10n.t('Unreadable, left out: {0}.', formatCount(unreadable)));
+    sentences.push(l10n.t('Skipped (unreadable): {0}.', formatCount(unreadable)));
   }
   if (tooLong > 0) {
-    sentences.push(l10n.t('Name too long for a file, left out: {0}.', formatCount(tooLong)));
+    sentences.push(l10n.t('Skipped (name too long for a file): {0}.', formatCount(tooLong)));
   }
   const open = { label: l10n.t('Open File'), command: 'vscode.open', argument: place };
   ui.notify({

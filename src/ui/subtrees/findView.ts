@@ -155,7 +155,7 @@ export class FindView implements vscode.WebviewViewProvider, Disposable {
       const agreed = await ui.confirm({
         message: l10n.t('Read {0}?', countZnodes(below + 1)),
         detail: l10n.t(
-          'This takes about {0} seconds at {1} znodes a second. Choose a znode further down to read less.',
+          'This takes about {0} seconds at {1} znodes per second. Choose a znode further down to read less.',
           formatCount(Math.ceil(seconds)),
           formatCount(perSecond ?? 0),
         ),
@@ -214,5 +214,5 @@ function describeResults(matches: number, znodes: number, looked: number): strin
   const text = l10n.t('{0} results in {1}.', formatCount(matches), countZnodes(znodes));
   return matches < MOST_MATCHES
     ? text
-    : l10n.t('{0} There are more: search for something more specific.', text);
+    : l10n.t('{0} There are more. Narrow your search to see them.', text);
 }

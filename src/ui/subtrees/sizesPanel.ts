@@ -125,7 +125,7 @@ class SizesPage {
       type: 'sizes',
       strings,
       title,
-      text: signal.aborted ? l10n.t('{0} Stopped: this is only a part.', text) : text,
+      text: signal.aborted ? l10n.t('{0} Stopped: the results are incomplete.', text) : text,
       top: nodeOf(top),
       risks: risks.map((risk) => ({ path: risk.path, text: describeRisk(risk) })),
     });
@@ -149,12 +149,12 @@ function describeRisk({ kind, path, value }: SizeRisk): string {
   switch (kind) {
     case 'list':
       return l10n.t(
-        '{0}: the list of its children takes {1}. Clients can read up to 1 MiB.',
+        '{0}: its list of children is {1}. Clients can read up to 1 MiB.',
         name,
         bytes(value),
       );
     case 'value':
-      return l10n.t('{0}: its value takes {1}. Servers accept up to 1 MiB.', name, bytes(value));
+      return l10n.t('{0}: its value is {1}. Servers accept up to 1 MiB.', name, bytes(value));
     case 'siblings':
       return l10n.t('{0} has {1} children, which makes it slow to list.', name, formatCount(value));
     case 'sequential':
@@ -165,7 +165,7 @@ function describeRisk({ kind, path, value }: SizeRisk): string {
       );
     case 'session':
       return l10n.t(
-        'The session that owns {0} has ephemeral znodes whose paths take {1}. Above 1 MiB its end stops the whole ensemble (ZOOKEEPER-4306).',
+        'The session that owns {0} has ephemeral znodes whose paths total {1}. Above 1 MiB, ending that session brings down the whole ensemble (ZOOKEEPER-4306).',
         name,
         bytes(value),
       );

@@ -87,7 +87,7 @@ export function connectionTooltip(
   if (profile.moment !== undefined) lines.push(profile.moment);
   if (profile.production) lines.push(l10n.t('Marked as production'));
   if (profile.readOnly) lines.push(l10n.t('This connection is read-only'));
-  if (profile.origin === 'workspace') lines.push(l10n.t('From the settings of this workspace'));
+  if (profile.origin === 'workspace') lines.push(l10n.t('From the workspace settings'));
   if (profile.origin === 'sandbox') {
     lines.push(l10n.t('In memory: everything is lost when it stops or the window closes'));
   }

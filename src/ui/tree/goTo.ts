@@ -106,6 +106,6 @@ function message(text: string): Suggestion {
 function describePathProblem(text: string): string {
   const problem = problemOfPath(text);
   return problem?.kind === 'notAbsolute'
-    ? l10n.t('a path starts with /')
+    ? l10n.t('a path must start with /')
     : l10n.t('this is not a valid path');
 }

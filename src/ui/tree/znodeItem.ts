@@ -75,7 +75,7 @@ function describeStat({ stat, sessionId }: ZnodeRow): string[] {
   if (isEphemeral(stat)) {
     parts.push(
       stat.ephemeralOwner === sessionId
-        ? l10n.t('this window’s, until it disconnects')
+        ? l10n.t('owned by this window until it disconnects')
         : l10n.t('session {0}', formatSessionId(stat.ephemeralOwner)),
     );
   }

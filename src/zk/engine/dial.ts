@@ -28,7 +28,7 @@ export class AddressRefused extends Error {
 
 /** Why a server may hang up before it says a word, for a sentence. */
 export const TOO_MANY_CONNECTIONS = l10n.t(
-  'it may have too many connections from this address already (maxClientCnxns, 60 by default)',
+  'it may already have too many connections from this address (maxClientCnxns, 60 by default)',
 );
 
 /** An error of our own that means what the system means by this code. */
@@ -52,10 +52,16 @@ export async function dial(server: HostPort, options: DialOptions): Promise<Sock
     options.signal,
   );
   if (!addresses) {
-    const message = l10n.t('{0} was not resolved in {1} ms', target.host, options.timeoutMs);
+    const message = l10n.t(
+      '{0} could not be resolved within {1} ms',
+      target.host,
+      options.timeoutMs,
+    );
     throw errorWithCode('EAI_AGAIN', message);
   }
-  let failure: unknown = new AddressRefused(l10n.t('{0} has no address to dial', target.host));
+  let failure: unknown = new AddressRefused(
+    l10n.t('{0} has no address to connect to', target.host),
+  );
   const { isAllowed = () => true } = options;
   for (const address of shuffled(addresses).filter((one) => isAllowed(server.host, one))) {
     try {
@@ -77,7 +83,7 @@ async function dialThrough(
 ): Promise<Socket> {
   const { isAllowed = () => true } = options;
   if (!isAllowed(server.host, isIP(target.host) === 0 ? '0.0.0.0' : target.host)) {
-    throw new AddressRefused(l10n.t('{0} has no address to dial', target.host));
+    throw new AddressRefused(l10n.t('{0} has no address to connect to', target.host));
   }
   const pods = podsOf(gateway);
   const socket = await (pods
@@ -127,12 +133,19 @@ async function open(
       settle();
       socket.destroy();
       if (isHangUp(error))
-        error.message = l10n.t('the server hung up at once: {0}', TOO_MANY_CONNECTIONS);
+        error.message = l10n.t(
+          'the server closed the connection immediately: {0}',
+          TOO_MANY_CONNECTIONS,
+        );
       fail(error);
     };
     const onAbort = (): void => give(options.signal.reason as Error);
     const onClose = (): void => give(new Error(l10n.t('the server closed the connection')));
-    const late = l10n.t('{0} did not accept in {1} ms', formatHost(target), options.timeoutMs);
+    const late = l10n.t(
+      '{0} did not accept the connection within {1} ms',
+      formatHost(target),
+      options.timeoutMs,
+    );
     const timer = setTimeout(() => give(errorWithCode('ETIMEDOUT', late)), options.timeoutMs);
     options.signal.addEventListener('abort', onAbort, { once: true });
     socket.once(tls ? 'secureConnect' : 'connect', () => {

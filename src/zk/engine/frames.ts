@@ -102,6 +102,6 @@ function describeBadLength(start: Buffer, limit: number): string {
   if (text.startsWith('SSH-')) return l10n.t('not a ZooKeeper port: an SSH server answered');
   const length = start.readInt32BE(0);
   if (length > limit)
-    return l10n.t('a message of {0} bytes is over the limit of {1} bytes', length, limit);
+    return l10n.t('a message of {0} bytes exceeds the limit of {1} bytes', length, limit);
   return l10n.t('not the ZooKeeper protocol: message length {0}', length);
 }

@@ -68,7 +68,7 @@ export function answer(
     throw new ZkError(
       'NotSupported',
       l10n.t(
-        'The server does not accept SASL DIGEST-MD5, whatever the password is. It needs a JAAS login configuration and, in versions newer than 3.9.5, -Dzookeeper.fips-mode=false.',
+        'The server does not accept SASL DIGEST-MD5, regardless of the password. It needs a JAAS login configuration and, in versions newer than 3.9.5, -Dzookeeper.fips-mode=false.',
       ),
     );
   }

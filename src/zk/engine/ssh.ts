@@ -71,7 +71,11 @@ async function openSocks(
   signal.throwIfAborted(); // while ssh logged in
   const socket = connect(port, '127.0.0.1');
   const onAbort = (): void => void socket.destroy(signal.reason as Error);
-  const late = l10n.t('{0} did not accept in {1} ms', formatHost(target), timeoutMs);
+  const late = l10n.t(
+    '{0} did not accept the connection within {1} ms',
+    formatHost(target),
+    timeoutMs,
+  );
   const silence = Object.assign(new Error(late), { code: 'ETIMEDOUT' });
   const timer = setTimeout(() => socket.destroy(silence), timeoutMs);
   signal.addEventListener('abort', onAbort, { once: true });

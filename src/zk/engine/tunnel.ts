@@ -94,7 +94,7 @@ class Tunnel {
         this.ready = undefined;
         if (code === NOT_FOUND) fail(notFound(line[0]));
         const [last = ''] = said.trim().split('\n').slice(-1);
-        fail(new Error(`${name}: ${last.trim() || l10n.t('it ended')}`));
+        fail(new Error(`${name}: ${last.trim() || l10n.t('the process exited')}`));
       });
     });
     ended.catch(() => undefined);

@@ -123,7 +123,7 @@ async function askMetrics(
     parseMntr(await sendFourLetterWord(host, port, 'mntr', exchange)),
   );
   if (value) return { metrics: value, source: 'mntr', at };
-  const refusal = refusalOf('mntr', error ?? l10n.t('no metrics in the answer'));
+  const refusal = refusalOf('mntr', error ?? l10n.t('no metrics in the response'));
   // With an AdminServer that only failed to answer this time, the word isn't needed.
   if (refusal.remedy && admin.has(server)) return undefined;
   const reason = admin.problemOf(server);

@@ -13,7 +13,7 @@ export const WHITELIST: Remedy = {
 /** Why a word was asked in vain, and what would allow it. */
 export function refusalOf(source: FourLetterWord, error: unknown): Refusal {
   const remedy = remedyOf(source, error);
-  const reason = remedy ? l10n.t('not in the whitelist of the server') : messageOf(error);
+  const reason = remedy ? l10n.t("not in the server's whitelist") : messageOf(error);
   return { source, reason, remedy };
 }
 

@@ -79,6 +79,6 @@ async function proven(read: () => Uint8Array | Promise<Uint8Array>): Promise<Uin
     return await read();
   } catch (error) {
     const why = messageOf(error);
-    throw new ZkError('AuthFailed', l10n.t('The server did not prove who it is: {0}', why));
+    throw new ZkError('AuthFailed', l10n.t('The server did not prove its identity: {0}', why));
   }
 }

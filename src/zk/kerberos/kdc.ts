@@ -38,7 +38,7 @@ export class KdcError extends Error {
 /** Asks the KDCs of a realm in their order; rejects with `KdcError` when one refuses. */
 export async function askKdc(realm: string, request: Buffer): Promise<Buffer> {
   let failure: unknown = new Error(
-    l10n.t('No KDC is known for the Kerberos realm {0}. Name it in krb5.conf.', realm),
+    l10n.t('No KDC is known for the Kerberos realm {0}. Add one to krb5.conf.', realm),
   );
   for (const kdc of await kdcsOf(realm)) {
     try {
@@ -58,7 +58,7 @@ export async function askKdc(realm: string, request: Buffer): Promise<Buffer> {
 async function exchange(kdc: HostPort, request: Buffer): Promise<Buffer> {
   const { signal } = new AbortController();
   const socket = await dial(kdc, { timeoutMs: PATIENCE_MS, signal });
-  const silence = new Error(l10n.t('The KDC {0} does not answer.', kdc.host));
+  const silence = new Error(l10n.t('The KDC {0} is not responding.', kdc.host));
   const timer = setTimeout(() => socket.destroy(silence), PATIENCE_MS);
   try {
     const length = Buffer.alloc(4);

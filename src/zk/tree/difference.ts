@@ -91,7 +91,7 @@ export async function collect(
     all.push(difference);
     held += (difference.left?.data?.length ?? 0) + (difference.right?.data?.length ?? 0);
     if (all.length <= count && held <= bytes) continue;
-    throw new Error(l10n.t('There are too many differences. Choose a smaller part.'));
+    throw new Error(l10n.t('There are too many differences. Choose a smaller subtree.'));
   }
   return all;
 }

@@ -78,7 +78,7 @@ function runLimited(context: Context): ZnodeMatches[] {
   } catch (error) {
     const isSlow = error instanceof Error && 'code' in error && error.code === TIMEOUT;
     if (!isSlow) throw error;
-    throw new Error(l10n.t('This expression takes too long to search for.'), { cause: error });
+    throw new Error(l10n.t('Searching for this expression takes too long.'), { cause: error });
   }
 }
 

@@ -132,7 +132,7 @@ describe('the earlier values of a znode', () => {
     const { id } = await choose();
     client.setData = () => Promise.reject(new ZkError('QuotaExceeded', 'setData', path));
     await expect(restore(id)).rejects.toThrow(
-      '/cfg/limit was not saved: a quota on a parent is exhausted.',
+      '/cfg/limit was not saved: a quota on a parent has been reached.',
     );
   });
 

@@ -77,7 +77,7 @@ describe('writing config files', () => {
       { type: 'shop' },
       { pick: 'Write 6 files' },
     );
-    expect(notice).toBe('6 files written into a/b.');
+    expect(notice).toBe('6 files written to a/b.');
     expect(offered).toEqual(['zoo', 'myid', 'systemd', 'summary']);
     expect(folder.files.get('a/b/zoo.cfg')).toMatch(
       /^server\.2=b\.example:2888:3888:participant$/m,
@@ -100,7 +100,7 @@ describe('writing config files', () => {
     const folder = new MemoryFolder();
     await run(folder, facts, ...ASIS, { pick: 'Write 2 files' });
     const { notice } = await run(folder, facts, ...AGAIN);
-    expect(notice).toBe('Nothing to write: all 2 files are as the plan has them.');
+    expect(notice).toBe('Nothing to write: all 2 files already match the plan.');
     expect(folder.writes).toBe(1);
   });
 
@@ -152,7 +152,7 @@ describe('writing config files', () => {
       pick: 'Write 2 files',
     });
     expect(notice).toBe(
-      '2 files written into conf. conf/zoo.cfg has other servers than before: change them one at a time, by the runbook in PLAN.md.',
+      '2 files written to conf. conf/zoo.cfg has different servers than before: change them one at a time, following the runbook in PLAN.md.',
     );
     expect(folder.files.get('conf/zoo.cfg')).toMatch(
       /^dataDir=\/zk\n# \[plan\] zone 1\nserver\.1=a\.example:2888:3888\n# \[plan\] for clients.*\nclientPort=2182\n/m,
@@ -172,7 +172,7 @@ describe('writing config files', () => {
     folder.files.set('conf/zoo.cfg', 'server.1=a:2888:3888\ngroup.1=1\n');
     const first = await run(folder, five, ...both, { pick: 'Write 2 files' });
     expect(first.notice).toBe(
-      '2 files written into conf. conf/zoo.cfg has groups or weights: its list of servers stays as it is. ' +
+      '2 files written to conf. conf/zoo.cfg has groups or weights: its server list is left unchanged. ' +
         'conf/kubernetes.yml has 4 voters on the way to 5, since two at once could elect two leaders: ' +
         'apply it, wait until all are in sync, then write the files again.',
     );
@@ -206,7 +206,7 @@ describe('writing config files', () => {
       { pick: 'Write 1 file' },
     );
     expect(notice).toBe(
-      '1 file written into conf. Left alone, since it was not written from a plan: conf/docker-compose.yml.',
+      '1 file written to conf. Skipped (not generated from a plan): conf/docker-compose.yml.',
     );
     expect(folder.files.get('conf/docker-compose.yml')).toBe('services: {}\n');
   });
@@ -250,7 +250,7 @@ describe('writing config files', () => {
 
   it('asks again when nothing was chosen', async () => {
     const { notice, user } = await run(new MemoryFolder(), facts, { many: [] }, 'cancel');
-    expect(notice).toBe('Choose at least one, or press Escape to write nothing.');
+    expect(notice).toBe('Choose at least one, or press Escape to cancel.');
     expect(user.asked).toHaveLength(2);
   });
 

@@ -148,7 +148,7 @@ describe('lintZooCfg', () => {
     );
     expect(findings.map((one) => findingText(one))).toEqual([
       expect.stringMatching(/^queue\.zkplan\.json has initLimit=10: in ticks; a follower needs/),
-      '2 voters stand here, 3 in queue.zkplan.json.',
+      '2 voters are listed here, but 3 in queue.zkplan.json.',
     ]);
     const [first] = findings;
     expect(first && fixed(text, first)).toBe(text.replace('initLimit=3', 'initLimit=10'));

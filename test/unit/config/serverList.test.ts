@@ -224,7 +224,7 @@ describe('the dynamic file', () => {
   ])('is asked for when zoo.cfg names %s and it is not there', async (value, shown) => {
     const text = `dynamicConfigFile=${value}\n`;
     expect(problemsOf({ 'zoo.cfg': text, 'zoo.cfg.dynamic.2': line(1) })).toEqual([
-      'zoo.cfg: the file that its dynamicConfigFile names is not in the same folder. Copy it there from a server, so that the servers are known.',
+      'zoo.cfg: the file named by its dynamicConfigFile is not in the same folder. Copy it there from a server, so that the server list can be read.',
     ]);
     // Nothing but plain names is looked for.
     const asked: string[] = [];

@@ -80,7 +80,7 @@ describe('a dashboard', () => {
     expect(now.servers[1]?.percentiles.slice(3, 6)).toEqual(['2 ms', '11 ms', '48 ms']);
     expect(now.markers.map(({ text }) => text)).toEqual([
       'zk3.example.com:2181 leads instead of zk1.example.com:2181',
-      'zk1.example.com:2181 does not answer',
+      'zk1.example.com:2181 is not responding',
     ]);
   });
 
@@ -100,7 +100,7 @@ describe('a dashboard', () => {
     expect(now.markers.map(({ text }) => text).slice(0, 3)).toEqual([
       'quorum lost: writes are not possible',
       'zk1.example.com:2181 is running, but not serving',
-      'zk2.example.com:2181 does not answer',
+      'zk2.example.com:2181 is not responding',
     ]);
   });
 
@@ -127,7 +127,7 @@ describe('a dashboard', () => {
     const { controller, last } = opened();
     const member = answered('zk1:2181', 'leader');
     const remedy = { line: '4lw.commands.whitelist=mntr', to: 'zoo.cfg' };
-    const refusals = [{ source: 'mntr', reason: 'not in the whitelist of the server', remedy }];
+    const refusals = [{ source: 'mntr', reason: "not in the server's whitelist", remedy }];
     const sample = ensembleAt(START, { ...member, refusals });
     controller.follow({
       readings: [{ sample, window: undefined }],
@@ -135,7 +135,7 @@ describe('a dashboard', () => {
       hold: () => ({ dispose() {} }),
     });
     expect(last().now.message).toBe(
-      `zk1:2181 does not report rates and times: mntr is not in the whitelist of the server. In its zoo.cfg: ${remedy.line}`,
+      `zk1:2181 does not report rates or latencies: mntr is not in the whitelist of the server. In its zoo.cfg: ${remedy.line}`,
     );
   });
 

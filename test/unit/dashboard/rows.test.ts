@@ -293,7 +293,7 @@ test('a line is thinned to what can be seen, and keeps its ends and extremes', (
 test('CSV has a line for each moment and server, empty where nothing is known', () => {
   const { rows, ensemble } = simulated(2);
   rows.add(ensemble.step({ lost: [0] }));
-  const events = [{ at: last(rows).at, text: 'zk1 does not answer' }];
+  const events = [{ at: last(rows).at, text: 'zk1 is not responding' }];
   const lines = csvOf(rows, events).trimEnd().split('\n');
   expect(lines[0]).toMatch(/^time,server,role,events,writes \(1\/s\),.*,batch,.*,dataBytes \(B\),/);
   // No rate of the whole ensemble in the first row; a server that is gone says so in the last one.

@@ -208,7 +208,7 @@ describe('deleting from the tree', () => {
     await deleteZnodes(places('/app'), asking);
     const [notice] = user.notices;
     expect(notice?.message).toBe(
-      'The deletion stopped: somebody changed /app/a in the meantime. Deleted: 1; still there: 3.',
+      'The deletion stopped: somebody changed /app/a in the meantime. Deleted: 1; remaining: 3.',
     );
     expect(notice?.actions?.map(({ label }) => label)).toEqual(['Continue…', 'Undo…']);
     expect(client.paths()).toEqual(['/', '/app', '/app/a', '/app/b', '/leaf']);

@@ -41,7 +41,7 @@ describe('a remark about an ensemble', () => {
   it('says what waits for a quorum', () => {
     const sample = ensembleAt(0, electing('s1'), unreachable('s2'), unreachable('s3'));
     const [note] = ensembleNotes(parent, [{ sample, window: undefined }], { clock: String });
-    expect(note?.detail).toContain('Writes wait until 2 voters are there again.');
+    expect(note?.detail).toContain('Writes wait until 2 voters are running again.');
   });
 
   it('tells of an election for minutes, at the end', () => {

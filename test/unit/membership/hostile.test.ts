@@ -144,7 +144,7 @@ describe('hostile registrations', () => {
     (weight) => {
       const { members, problems } = parseMembers('json', json({ address: '10.0.0.1:80', weight }));
       expect(members).toEqual([{ address: '10.0.0.1:80', state: 'up', child: 'a' }]);
-      expect(problems).toEqual([{ child: 'a', reason: 'its weight is not a number, 0 or more' }]);
+      expect(problems).toEqual([{ child: 'a', reason: 'its weight is not a number of 0 or more' }]);
     },
   );
 

@@ -241,7 +241,7 @@ describe('starting a local ensemble', () => {
 
   it('starts containers again that still hold their port', async () => {
     const again = (held: number[]) =>
-      run([{ pick: 'Containers by docker compose' }], {
+      run([{ pick: 'Containers with docker compose' }], {
         setups: [compose],
         compose: docker,
         check: () => Promise.resolve({ clientPorts: [2181], held }),
@@ -256,9 +256,9 @@ describe('starting a local ensemble', () => {
     const refused = { kind: 'refused', folder: '/w/local', file, problem: 'notLoopback' } as const;
     const servers = run([{ pick: 'Servers in /w/local' }], { setups: [refused] });
     await expect(servers.outcome).rejects.toThrow(
-      `${file} is not started: not all of its ports are on 127.0.0.1.`,
+      `${file} was not started: not all of its ports are on 127.0.0.1.`,
     );
-    const containers = run([{ pick: 'Containers by docker compose' }], {
+    const containers = run([{ pick: 'Containers with docker compose' }], {
       setups: [compose],
       compose: docker,
       check: () => Promise.resolve({ problem: 'services.a.ports', clientPorts: [2181], held: [] }),
@@ -269,11 +269,11 @@ describe('starting a local ensemble', () => {
   });
 
   it('asks where ZooKeeper is, by docker or by its zkServer.sh', async () => {
-    const other = { pick: 'Servers in /w/local by another installation…' };
+    const other = { pick: 'Servers in /w/local, using another installation…' };
     const elsewhere = run([other, { file: undefined }, other, { file: '/x/zkServer.sh' }]);
     await elsewhere.outcome;
     expect(elsewhere.started[0]?.program).toBe('/x/zkServer.sh');
-    const containers = run([{ pick: 'Containers by docker compose' }], {
+    const containers = run([{ pick: 'Containers with docker compose' }], {
       setups: [setup, compose],
       compose: docker,
     });

@@ -78,11 +78,11 @@ describe('what the page of a plan says', () => {
     ['uses.solr.nodes', 41, { value: 41 }],
     ['uses.solr.nodes', ' ', {}],
     ['uses.solr.nodes', '1.5', { problem: 'Enter a whole number.' }],
-    ['ensemble.memoryBytes', '16', { problem: 'Give a unit, such as 16 MiB.' }],
+    ['ensemble.memoryBytes', '16', { problem: 'Include a unit, such as 16 MiB.' }],
     ['ensemble.logDevice', 'hdd', { value: 'hdd' }],
     ['ensemble.survivesZoneLoss', 'false', { value: false }],
-    ['pool.presetOptions', '', { problem: 'Change this in the text of the plan.' }],
-    ['nonsense.x', '1', { problem: 'Change this in the text of the plan.' }],
+    ['pool.presetOptions', '', { problem: 'Change this in the plan file.' }],
+    ['nonsense.x', '1', { problem: 'Change this in the plan file.' }],
   ])('reads %s = %j', (path, typed, expected) => {
     expect(valueOf(path, typed)).toEqual(expected);
   });

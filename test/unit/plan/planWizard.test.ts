@@ -86,7 +86,7 @@ describe('the wizard of plans', () => {
   it('takes several systems on one ensemble', async () => {
     const answers: Answer[] = [
       ...acceptAll('solr'),
-      { pick: 'Something else uses it too…' },
+      { pick: 'Add another workload…' },
       { pick: 'ClickHouse' },
       { type: '70' },
       ...acceptAll('clickhouse').slice(2),
@@ -158,7 +158,7 @@ describe('the wizard of plans', () => {
     const answers: Answer[] = [
       ...acceptAll('own').slice(0, -1),
       { type: '2' },
-      { pick: 'Create the plan with its problems' },
+      { pick: 'Create the plan despite its problems' },
       'accept',
     ];
     const { document } = await runPlan({ use: 'own', answers, onPick });
@@ -204,7 +204,7 @@ describe('the wizard of plans', () => {
   });
 
   const measured = {
-    label: 'Measured values of Local',
+    label: 'Measured values from Local',
     detail: '127.0.0.1:2181',
     icon: 'pulse',
     waiting: 'Measuring Local',
@@ -217,7 +217,7 @@ describe('the wizard of plans', () => {
 
   it('starts from measured values and says where they came from', async () => {
     const answers: Answer[] = [
-      { pick: 'Measured values of Local' },
+      { pick: 'Measured values from Local' },
       'accept',
       'back',
       { type: '400' },

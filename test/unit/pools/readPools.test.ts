@@ -83,10 +83,10 @@ frontend none
           { name: 'c', address: '10.0.0.2:80', weight: 0, down: false },
           { name: 'd e', address: '10.0.0.3:80', weight: 10, down: true },
         ],
-        warnings: ['hash-balance-factor 150 passes keys of a full server on to the next.'],
+        warnings: ['hash-balance-factor 150 passes keys from a full server on to the next.'],
       },
       { name: 'second', line: 11, reason: 'balance leastconn gives keys no fixed server.' },
-      { name: 'third', line: 15, reason: 'balance source hashes the addresses of clients.' },
+      { name: 'third', line: 15, reason: 'balance source hashes client addresses.' },
       {
         name: 'fourth',
         line: 18,

@@ -94,13 +94,13 @@ test('lists missed goals with the advice', () => {
   const { missed, bars } = planned('{"version":1,"ensemble":{"writeGoalMs":1}}');
   expect(missed).toEqual([
     {
-      label: 'Mean time of a write',
+      label: 'Mean write time',
       text: expect.stringMatching(/^[\d.]+ ms, at most 1 ms wanted\. Use a faster/) as string,
       where: 'ensemble.writeGoalMs',
     },
   ]);
   const goals = bars.find(({ id }) => id === 'goals');
-  expect(goals?.bars[0]).toMatchObject({ label: 'Mean time of a write', state: 'over' });
+  expect(goals?.bars[0]).toMatchObject({ label: 'Mean write time', state: 'over' });
 });
 
 test('tells what the application has to do for a hot key', () => {

@@ -144,7 +144,7 @@ describe('the observed load', () => {
   it('is read from the members themselves, and who has none is told', async () => {
     const ui = new ScriptedUser({ type: ' ', refused: /Enter a field/ }, { type: 'm.load' });
     expect(await chooseLoad('field', { source, members }, ports(ui))).toEqual({ 'a:1': 4 });
-    expect(ui.notices[0]?.message).toBe('2 servers do not have this number.');
+    expect(ui.notices[0]?.message).toBe('2 servers have no number in this field.');
   });
 
   it('says when there is none', async () => {

@@ -96,7 +96,7 @@ function poolAdvice(input: PlanInput, planned: Evaluation): Advice[] {
     tries.push([
       'splitHotKey',
       'program',
-      l10n.t('Split or replicate the hottest key over {0} servers.', copies),
+      l10n.t('Split or replicate the hottest key across {0} servers.', copies),
       { hottestKeyCopies: copies },
     ]);
   }
@@ -193,8 +193,8 @@ function layout(input: EnsembleInput, { shape }: Evaluation): Advice | undefined
     effort: zones > input.zones ? 'hardware' : 'setting',
     text:
       zones > input.zones
-        ? l10n.t('Spread the voters over {0} zones: {1}.', zones, voterList)
-        : l10n.t('Spread the voters differently over the zones: {0}.', voterList),
+        ? l10n.t('Spread the voters across {0} zones: {1}.', zones, voterList)
+        : l10n.t('Spread the voters differently across the zones: {0}.', voterList),
     effect: {
       name: 'ensemble.outage',
       unit: 's',

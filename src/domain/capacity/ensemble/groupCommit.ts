@@ -32,7 +32,7 @@ export function groupCommit(input: GroupCommitInput): GroupCommit | Problem[] {
   const load = rate * append;
   if (load >= 1) {
     const message = l10n.t(
-      'The log cannot append {0} transactions per second that take {1} s each. Stay below {2}/s, or split the data over several ensembles.',
+      'The log cannot append {0} transactions per second that take {1} s each. Stay below {2}/s, or split the data across several ensembles.',
       short(rate, 6),
       short(append, 6),
       short(1 / append, 6),

@@ -84,11 +84,11 @@ export function heap(
     const message =
       watches > znodes
         ? l10n.t(
-            'One server would need a heap of {0} GiB, most of it for watches. Above 32 GiB, objects take more memory and garbage collection takes seconds. Set fewer watches, or split them over several ensembles.',
+            'Each server would need a heap of {0} GiB, most of it for watches. Above 32 GiB, objects take more memory and garbage collection takes seconds. Set fewer watches, or split them across several ensembles.',
             size,
           )
         : l10n.t(
-            'One server would need a heap of {0} GiB, most of it for data. Above 32 GiB, objects take more memory and garbage collection takes seconds. Store less data, or split it over several ensembles.',
+            'Each server would need a heap of {0} GiB, most of it for data. Above 32 GiB, objects take more memory and garbage collection takes seconds. Store less data, or split it across several ensembles.',
             size,
           );
     return [problem('heapTooLarge', 'ensemble.memoryBytes', message)];

@@ -25,8 +25,8 @@ export function layoutNotes(
 /** What is wrong with so few. */
 export const noFaultTolerance = (voters: number): string =>
   voters === 1
-    ? l10n.t('One voter survives no failure. Use 3.')
-    : l10n.t('Two voters survive no failure. Use 3.');
+    ? l10n.t('One voter cannot survive a failure. Use 3.')
+    : l10n.t('Two voters cannot survive a failure. Use 3.');
 
 function faultToleranceNote({ voters, tolerated }: LayoutOutcome): PlanNote | undefined {
   if (tolerated === 0) {
@@ -34,7 +34,7 @@ function faultToleranceNote({ voters, tolerated }: LayoutOutcome): PlanNote | un
   }
   if (voters % 2 === 1) return undefined;
   const message = l10n.t(
-    '{0} voters survive no more failures than {1}, but one more server can fail and must be waited for. Use {1} or {2}.',
+    '{0} voters survive no more failures than {1}, but add a server that can fail and must be waited for. Use {1} or {2}.',
     voters,
     voters - 1,
     voters + 1,
@@ -46,7 +46,7 @@ function zoneNote({ layout, voters, survivesAnyZone }: LayoutOutcome): PlanNote 
   if (survivesAnyZone || layout.length === 1) return undefined;
   if (layout.length === 2) {
     const message = l10n.t(
-      'With two zones, one always has at least half of the voters, and losing it stops the ensemble. Put a voter into a third zone, however small.',
+      'With two zones, one always has at least half of the voters, and losing it stops the ensemble. Put a voter in a third zone, however small.',
     );
     return { code: 'twoZones', message };
   }
@@ -85,7 +85,7 @@ function tooManyNote(
   const fewer = layoutOutcome(evenLayout(fewerVoters, now.layout.length), rates);
   if (fewer.minutesAYear > Math.min(1.05 * now.minutesAYear, mostMinutes)) return undefined;
   const message = l10n.t(
-    '{0} voters ({1} by zone) are as available ({2} and {3} minutes of outage a year) and write faster.',
+    '{0} voters ({1} by zone) are just as available ({2} and {3} minutes of downtime per year) and write faster.',
     fewer.voters,
     fewer.layout.join(', '),
     short(fewer.minutesAYear),

@@ -56,7 +56,7 @@ function impossible({ zones, survivesAnyZone, voters }: LayoutGoal): Problem[] {
   }
   if (survivesAnyZone && zones < 3) {
     const message = l10n.t(
-      'With one or two zones, losing the fullest one loses the majority. Use three zones, such as {0} voters.',
+      'With one or two zones, losing the largest one loses the majority. Use three zones, such as {0} voters.',
       evenLayout(voters ?? 5, 3).join(', '),
     );
     problems.push(problem('tooFewZones', 'ensemble.zones', message));
@@ -71,7 +71,7 @@ function unreachable(
 ): Problem {
   const best = nearest ?? layoutOutcome(evenLayout(3, zones), rates);
   const message = l10n.t(
-    'No layout stays below {0} minutes a year without a quorum. The nearest is {1} voters by zone, with {2} minutes a year. Better servers, more zones or fewer common causes of failure help more than more voters.',
+    'No layout stays below {0} minutes a year without a quorum. The closest is {1} voters by zone, with {2} minutes a year. Better servers, more zones or fewer common causes of failure help more than adding voters.',
     minutesAYear,
     best.layout.join(' + '),
     short(best.minutesAYear),

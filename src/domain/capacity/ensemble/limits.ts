@@ -66,7 +66,7 @@ export function limitChecks(
     check('children', 'jute.maxbuffer', '1', {
       used: load.mostChildren,
       limit: maxChildren(load.childNameBytes, maxBufferBytes),
-      advice: l10n.t('Spread the children over several parents, or shorten their names.'),
+      advice: l10n.t('Spread the children across several parents, or shorten their names.'),
     }),
     check('data', 'jute.maxbuffer', 'B', {
       used: load.largestDataBytes,
@@ -77,7 +77,7 @@ export function limitChecks(
       used: load.closeBytes,
       limit: Math.floor(maxBufferBytes / 2),
       advice: l10n.t(
-        'Register less in one session. Its end is one transaction, and above jute.maxbuffer no server starts again (ZOOKEEPER-4306).',
+        'Create fewer ephemeral znodes per session. Closing a session is one transaction, and if it exceeds jute.maxbuffer, no server can restart (ZOOKEEPER-4306).',
       ),
     }),
     check('connectionsPerAddress', 'maxClientCnxns', '1', {

@@ -35,7 +35,7 @@ export function writeLatency(path: WritePath): WriteLatency | Problem[] {
   const { cost, utilisation } = path.pipeline;
   if (utilisation >= 1) {
     const message = l10n.t(
-      'The load is {0} % of what the ensemble can do. Lower the load, use faster servers, fewer voters (for writes) or observers (for reads).',
+      "The load is {0} % of the ensemble's capacity. Lower the load, or use faster servers, fewer voters (for writes) or observers (for reads).",
       short(100 * utilisation, 6),
     );
     return [problem('saturated', 'ensemble.utilisationGoal', message)];

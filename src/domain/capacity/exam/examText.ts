@@ -25,11 +25,11 @@ export function examRows({ promises, load }: Exam): ExamRow[] {
   const rate = `${short(load.reads + load.writes)}/s`;
   const labels: Readonly<Record<PromiseName, string>> = {
     throughput: l10n.t('Throughput'),
-    writeMean: l10n.t('Mean time of a write at {0}', rate),
+    writeMean: l10n.t('Mean write time at {0}', rate),
     writeP99: l10n.t('99th percentile at {0}', rate),
     followerLoss: l10n.t('Write outage when a follower dies'),
     leaderLoss: l10n.t('Write outage when the leader dies'),
-    failures: l10n.t('Servers that may fail at once'),
+    failures: l10n.t('Simultaneous server failures tolerated'),
   };
   const outcomes: Readonly<Record<ExamPromise['mark'], string>> = {
     kept: l10n.t('kept'),
@@ -63,7 +63,7 @@ export function examSummary({ promises, ended }: Exam): string {
     case 'itself':
       return kept;
     case 'user':
-      return l10n.t('{0} The exam was cancelled.', kept);
+      return l10n.t('{0} The exam was canceled.', kept);
     case 'server':
       return l10n.t('{0} The exam ended early because a server stopped: {1}', kept, ended.message);
     case 'error':
@@ -76,7 +76,7 @@ export function machineText({ machine, live }: Exam): string {
   const { processors, otherWork, fsync, roundTrip, reads, writes } = machine;
   if (live !== '') {
     return l10n.t(
-      'Measured on {0}, which already did {1} reads/s and {2} writes/s.',
+      'Measured on {0}, which was already handling {1} reads/s and {2} writes/s.',
       live,
       short(reads),
       short(writes),

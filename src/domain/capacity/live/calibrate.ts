@@ -97,7 +97,7 @@ function diagnose(seen: Observation): string | undefined {
     return undefined;
   }
   return l10n.t(
-    'Flushes hold as many transactions as if an fsync took {0} ms, but it takes {1} to {2} ms. Writes come in bursts, or the servers stall: the disk is not the cause.',
+    'Flushes contain as many transactions as if an fsync took {0} ms, but it takes {1} to {2} ms. Writes come in bursts, or the servers stall: the disk is not the cause.',
     short(fromBatch),
     short(least),
     short(least + 1),
@@ -154,21 +154,17 @@ function parameters(
   const mean = each > 0 ? Math.round(each) : undefined;
   const other = (key: keyof typeof ownLoad, value: number | undefined, what: string): void =>
     add(`ownLoad.${key}`, ownLoad[key], value, what);
-  other('writesPerSecond', rate(seen.writes), l10n.t('change of the zxid over {0} s', seconds));
+  other('writesPerSecond', rate(seen.writes), l10n.t('change in the zxid over {0} s', seconds));
   const reads = whole(seen, seen.reads);
   other(
     'readsPerSecond',
     reads === undefined ? undefined : rate(reads),
-    l10n.t('reads of all servers over {0} s, without {1} pings/s', seconds, short(seen.pings)),
+    l10n.t('reads on all servers over {0} s, excluding {1} pings/s', seconds, short(seen.pings)),
   );
   other('sessions', seen.sessions, 'global_sessions');
   other('znodes', seen.znodes, 'znode_count');
   other('watches', whole(seen, seen.watches), l10n.t('{0} of all servers', 'watch_count'));
-  other(
-    'dataBytes',
-    mean,
-    l10n.t('approximate_data_size divided by znode_count, without the paths'),
-  );
+  other('dataBytes', mean, l10n.t('approximate_data_size divided by znode_count, excluding paths'));
   return found;
 }
 
@@ -193,9 +189,9 @@ export function calibrationText(calibration: Calibration): string {
     }),
     ...(diagnosis === undefined ? [] : ['', l10n.t('Diagnosis'), wrapped(`  ${diagnosis}`, 2)]),
     '',
-    l10n.t('Inputs of the plan'),
+    l10n.t('Plan inputs'),
     ...(found.length === 0
-      ? [`  ${l10n.t('as measured already')}`]
+      ? [`  ${l10n.t('already match the measurements')}`]
       : found.map(({ field, was, value, from, doubt }) => {
           const doubted = doubt === undefined ? '' : `; ${l10n.t('NOT TRUSTED: {0}', doubt)}`;
           return wrapped(`  ${field}: ${was} → ${value} (${from}${doubted})`, 4);
@@ -203,7 +199,7 @@ export function calibrationText(calibration: Calibration): string {
     '',
     wrapped(
       l10n.t(
-        'Not measured: throughput at saturation. It depends on processor time, which servers do not report.',
+        'Not measured: throughput at saturation. It depends on CPU time, which servers do not report.',
       ),
       2,
     ),

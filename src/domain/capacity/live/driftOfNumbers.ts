@@ -43,7 +43,7 @@ function compared(seen: Observation, amount: Amount): Comparison {
   const message =
     isOver && planned > 0
       ? l10n.t(
-          '{0}: {1} measured, {2} times the plan of {3}.',
+          '{0}: {1} measured, {2} times the planned {3}.',
           ...[title, measured, short(observed / planned), plan],
         )
       : l10n.t('{0}: {1} measured, {2} planned.', title, measured, plan);
@@ -139,7 +139,7 @@ export function driftOfState(
   seen: Observation,
 ): Comparison[] {
   const pathsAndData = Math.max(0, sizing.snapshotBytes - SNAPSHOT_ENTRY * sizing.znodes);
-  const busiest = l10n.t('Connections of the busiest server');
+  const busiest = l10n.t('Connections on the busiest server');
   /** Name, planned, seen, the least that is news, and the input where it has another name. */
   const states = [
     ['znodes', l10n.t('Znodes'), sizing.znodes, seen.znodes, 1000],

@@ -89,10 +89,10 @@ const observersText = (count: number): string =>
 
 function survivalText({ hasQuorum, spare }: QuorumState): string {
   if (!hasQuorum) return l10n.t('there is no quorum');
-  if (spare === undefined) return l10n.t('it is not known how many more failures it survives');
+  if (spare === undefined) return l10n.t('it is unknown how many more failures it can survive');
   return spare === 1
-    ? l10n.t('the ensemble survives 1 more failure')
-    : l10n.t('the ensemble survives {0} more failures', spare);
+    ? l10n.t('the ensemble can survive 1 more failure')
+    : l10n.t('the ensemble can survive {0} more failures', spare);
 }
 
 const isObserver = (member: MemberSample): boolean =>
@@ -104,7 +104,7 @@ const isServing = (member: MemberSample): boolean =>
 const described = (member: MemberSample): string => {
   switch (roleOf(member)) {
     case 'notAsked':
-      return l10n.t('{0} was not asked', member.address);
+      return l10n.t('{0} was not queried', member.address);
     case 'unreachable':
       return l10n.t('{0} cannot be reached', member.address);
     case 'read-only':

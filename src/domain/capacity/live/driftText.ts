@@ -9,7 +9,7 @@ const KINDS: readonly (readonly [DriftKind, string])[] = [
   ['workload', l10n.t('Load')],
   ['service', l10n.t('Latency')],
   ['state', l10n.t('Contents')],
-  ['config', l10n.t('Configuration in effect')],
+  ['config', l10n.t('Effective configuration')],
 ];
 /** What needs attention comes first. */
 const VERDICTS: Readonly<Record<Verdict, string>> = {
@@ -28,7 +28,7 @@ export function driftText(drift: Drift): string {
   const differing = countOf(drift, 'drift');
   return [
     l10n.t(
-      'Different from the plan: {0} of {1} points. Unknown: {2}.',
+      'Checks that differ from the plan: {0} of {1}. Unknown: {2}.',
       differing,
       comparisons.length,
       countOf(drift, 'unknown'),
@@ -60,7 +60,7 @@ export function headroomText(headroom: Headroom): string {
   const now =
     left > 0
       ? l10n.t('{0} left: {1} of {2} operations/s', percent(left), short(load), short(capacity))
-      : l10n.t('none left: {0} operations/s, {1} are possible', short(load), short(capacity));
+      : l10n.t('none left: {0} operations/s, capacity is {1}', short(load), short(capacity));
   if (linearHours === undefined) return l10n.t('{0}; {1}.', now, why);
   const full = hoursText(linearHours);
   return exponentialHours === undefined

@@ -78,7 +78,7 @@ function trendOf(history: readonly LoadPoint[]): number | string {
   const [first, last] = [history[0], history.at(-1)];
   const minutes = first && last ? (last.at - first.at) / 60_000 : 0;
   if (minutes < LEAST_MINUTES || history.length < LEAST_POINTS) {
-    return l10n.t('growth is known after {0} minutes of samples', LEAST_MINUTES);
+    return l10n.t('growth will be known after {0} minutes of samples', LEAST_MINUTES);
   }
   const n = history.length;
   const mean = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0) / n;

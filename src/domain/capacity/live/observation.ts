@@ -194,12 +194,7 @@ export function consistency(seen: Observation): Consistency[] {
     );
   }
   if (localWrites !== undefined) {
-    compare(
-      'local',
-      localWrites,
-      writes,
-      l10n.t('writes that clients sent, compared with the zxid'),
-    );
+    compare('local', localWrites, writes, l10n.t('writes sent by clients, compared with the zxid'));
   }
   const waiting = ((seen.reads ?? 0) * (seen.readMs ?? 0) + writes * (seen.writeMs ?? 0)) / 1000;
   if (outstanding !== undefined && seen.writeMs !== undefined) {
@@ -216,7 +211,7 @@ export function consistency(seen: Observation): Consistency[] {
     name: 'enough',
     holds: writeCount >= ENOUGH_WRITES,
     text: l10n.t(
-      '{0} writes in {1} s: the rate is known to ±{2} %',
+      '{0} writes in {1} s: the rate is accurate to ±{2} %',
       short(writeCount),
       short(seen.seconds),
       short(100 * interval),

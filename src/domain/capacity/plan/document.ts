@@ -49,7 +49,7 @@ export function readPlan(value: unknown): PlanDocument | Problem[] {
   delete inputs['$schema'];
   if (version !== DOCUMENT_VERSION) {
     const message = l10n.t(
-      '"version" must be {0}, the newest that this program reads, or 1.',
+      '"version" must be {0}, the newest this program can read, or 1.',
       DOCUMENT_VERSION,
     );
     return [problem('version', 'version', message)];
@@ -64,6 +64,6 @@ function provenance(value: unknown): Provenance | Problem[] {
   const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
   const isFit = isObject && Object.values(value).every((text) => typeof text === 'string');
   if (isFit) return value as Provenance;
-  const message = l10n.t('"measured" must be an object with a text for each measured field.');
+  const message = l10n.t('"measured" must be an object with a string for each measured field.');
   return [problem('badValue', 'measured', message)];
 }

@@ -13,20 +13,20 @@ const LEAST_NETWORK_RATE = 125_000;
 const MOST_RATE = 1e12;
 
 export const ensemble = group(l10n.t('The ZooKeeper ensemble and its hardware.'), {
-  voters: whole(l10n.t('Servers that vote. Left out, as few as the goals allow.'), {
+  voters: whole(l10n.t('Servers that vote. Defaults to as few as the goals allow.'), {
     most: MOST_VOTERS,
     default: 0,
     isOpen: true,
   }),
   zones: count(
     l10n.t(
-      'Zones to spread the voters over, such as racks or data centers that fail independently.',
+      'Zones to spread the voters across, such as racks or data centers that fail independently.',
     ),
     { most: 7, default: 3, example: 3 },
   ),
   survivesZoneLoss: flag(l10n.t('Whether the quorum survives the loss of any one zone.'), true),
   outageGoalMinutesPerYear: real(
-    l10n.t('Acceptable time without a quorum per year. Less takes more voters or zones.'),
+    l10n.t('Acceptable time without a quorum per year. A lower value needs more voters or zones.'),
     { least: 0.001, most: 525_960, default: 10, typical: [1, 60] },
   ),
   serverMtbfHours: real(l10n.t('Mean time between failures of a server.'), {
@@ -46,26 +46,30 @@ export const ensemble = group(l10n.t('The ZooKeeper ensemble and its hardware.')
     0.5,
   ),
   hardware: choice(
-    l10n.t('Hardware that the costs of operations are taken from until they are measured.'),
+    l10n.t('Hardware used to estimate the cost of operations until it is measured.'),
     HARDWARE.map(({ id }) => id),
     'modern',
   ),
   measuredReadsPerServerPerSecond: open(
-    l10n.t('Measured reads per second of one saturated server. Left out, those of the hardware.'),
+    l10n.t(
+      'Measured reads per second of one saturated server. Defaults to the value for the hardware.',
+    ),
     { most: 1e9 },
   ),
   measuredWritesPerSecond: open(
     l10n.t(
-      'Measured writes per second of three saturated voters. Left out, those of the hardware.',
+      'Measured writes per second of three saturated voters. Defaults to the value for the hardware.',
     ),
     { most: 1e7 },
   ),
   logDevice: choice(
-    l10n.t('Device for the transaction log. How fast it syncs limits the writes.'),
+    l10n.t('Device for the transaction log. Its sync speed limits writes.'),
     DISKS.map(({ id }) => id),
     'ssd',
   ),
-  fsyncMs: open(l10n.t('Measured mean fsync. Left out, that of the device.'), { most: 10_000 }),
+  fsyncMs: open(l10n.t('Measured mean fsync time. Defaults to the value for the device.'), {
+    most: 10_000,
+  }),
   fsyncVariation: real(l10n.t('Variance of the fsync time, divided by its squared mean.'), {
     most: 1000,
     default: 0,
@@ -79,24 +83,24 @@ export const ensemble = group(l10n.t('The ZooKeeper ensemble and its hardware.')
     most: 60_000,
     default: 1,
   }),
-  electionMs: real(l10n.t('Time without writes when the process of the leader dies.'), {
+  electionMs: real(l10n.t('Time without writes when the leader process dies.'), {
     most: 600_000,
     default: 650,
   }),
-  gcPauseMs: real(l10n.t('Longest pause of the garbage collector.'), {
+  gcPauseMs: real(l10n.t('Longest garbage collection pause.'), {
     most: 600_000,
     default: 200,
   }),
-  worstFsyncMs: real(l10n.t('Time that 99.9 % of the fsyncs stay below.'), {
+  worstFsyncMs: real(l10n.t('99.9th percentile of the fsync time.'), {
     most: 600_000,
     default: 100,
   }),
-  memoryBytes: real(l10n.t('Memory of each server of the ensemble.'), {
+  memoryBytes: real(l10n.t('Memory of each server in the ensemble.'), {
     least: GIB / 2,
     default: 8 * GIB,
   }),
   diskBytes: open(
-    l10n.t('Disk space of each server for logs and snapshots. Left out, as much as they need.'),
+    l10n.t('Disk space of each server for logs and snapshots. Defaults to as much as they need.'),
   ),
   networkBytesPerSecond: real(l10n.t('Network bandwidth of each server.'), {
     least: LEAST_NETWORK_RATE,
@@ -110,13 +114,13 @@ export const ensemble = group(l10n.t('The ZooKeeper ensemble and its hardware.')
   }),
   sessionTimeoutMs: open(
     l10n.t(
-      'Shortest session timeout that clients ask for. Left out, that of “uses”, or else 10 s.',
+      'Shortest session timeout that clients request. Defaults to the one from “uses”, or else 10 s.',
     ),
     { most: 86_400_000 },
   ),
   burstSeconds: open(
     l10n.t(
-      'Time in which everything that uses ZooKeeper must be back after an outage. Left out, a minute, or as long as it takes.',
+      'Time within which everything that uses ZooKeeper must recover from an outage. Defaults to a minute, or as long as it takes.',
     ),
     { most: 86_400 },
   ),
@@ -143,13 +147,13 @@ export const ensemble = group(l10n.t('The ZooKeeper ensemble and its hardware.')
     most: 2 ** 31 - 1,
     default: DEFAULT_MAX_BUFFER,
   }),
-  globalOutstandingLimit: count(l10n.t('Requests in progress on all servers together.'), {
+  globalOutstandingLimit: count(l10n.t('Requests in progress across all servers.'), {
     most: 2 ** 31 - 1,
     default: 1000,
   }),
   snapCount: whole(
     l10n.t(
-      'Maximum number of transactions between snapshots. Left out, 100,000, or more where a snapshot is larger than their log.',
+      'Maximum number of transactions between snapshots. Defaults to 100,000, or more if a snapshot is larger than their log.',
     ),
     { most: 2 ** 31 - 1, default: 0, isOpen: true },
   ),
@@ -167,7 +171,7 @@ export const ensemble = group(l10n.t('The ZooKeeper ensemble and its hardware.')
     most: 10_000,
     default: 1,
   }),
-  restartSeconds: real(l10n.t('How long a server is away when it restarts.'), {
+  restartSeconds: real(l10n.t('How long a server is down when it restarts.'), {
     most: 86_400,
     default: 60,
   }),

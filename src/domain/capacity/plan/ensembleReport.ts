@@ -24,7 +24,7 @@ export function reportShape(
         input.voters > 0
           ? l10n.t('from “voters”; {0} by zone; {1} may be down', zones, layout.tolerated)
           : l10n.t(
-              'the fewest that stay below {0} minutes of outage a year; {1} by zone; {2} may be down',
+              'the fewest that stay below {0} minutes of downtime per year; {1} by zone; {2} may be down',
               short(input.outageGoalMinutesPerYear),
               zones,
               layout.tolerated,
@@ -107,7 +107,7 @@ export function reportShape(
   if (isBurst) {
     const { burst } = found;
     const rates = l10n.t(
-      '{0} reads/s and {1} writes/s while all starts again within {2} s',
+      '{0} reads/s and {1} writes/s while everything restarts within {2} s',
       short(burst.reads),
       short(burst.writes),
       short(found.burstSeconds),
@@ -135,7 +135,7 @@ export function reportShape(
       model: 'throughput',
       accuracy: throughput,
       because: l10n.t(
-        '{0} clients read the list again, {1} in all',
+        '{0} clients reread the list, {1} in total',
         short(load.stormReads),
         bytes(load.stormBytes),
       ),
@@ -161,7 +161,7 @@ export function reportShape(
       's',
       {
         limit: input.writeGoalMs / 1000,
-        advice: l10n.t('Use a faster log device or nearer servers.'),
+        advice: l10n.t('Use a faster log device or servers that are closer together.'),
       },
     );
 }

@@ -39,7 +39,7 @@ export function reportLoad(
     noteTimeout(PROFILES[use.name].title, use.sessionTimeoutMs.value, report);
   }
   const model = 'zookeeper-load';
-  const all = l10n.t('of “uses” and “ownLoad”, members and clients');
+  const all = l10n.t('from “uses” and “ownLoad”, members and clients');
   const paths =
     load.watchedPaths === 1
       ? l10n.t('on 1 path')
@@ -50,7 +50,7 @@ export function reportLoad(
       model,
       because: hasPathForEachWatch(ownLoad)
         ? l10n.t(
-            '{0}: each of the {1} watches of “ownLoad” counts as one on its own path, which takes the most heap',
+            '{0}: each of the {1} watches in “ownLoad” is assumed to have its own path, which takes the most heap',
             paths,
             short(ownLoad.watches),
           )
@@ -74,7 +74,7 @@ export function reportLoad(
     report.note(
       'notChecked',
       l10n.t(
-        'Not checked: whether the biggest znode and the longest list of children fit into a reply. Enter largestDataBytes and mostChildren.',
+        'Not checked: whether the largest znode and the longest list of children fit in a reply. Enter largestDataBytes and mostChildren.',
       ),
     );
   }
@@ -86,7 +86,7 @@ function noteTimeout(title: string, wanted: number, report: Report): void {
   report.note(
     'sessionTimeout',
     l10n.t(
-      '{0}: clients ask for sessions of {1}, and by default a server gives them {2} without a word. The config files of this plan grant what they ask for.',
+      "{0}: clients request a session timeout of {1}, but by default a server silently gives them {2}. This plan's config files grant the requested timeout.",
       title,
       longTime(wanted / 1000),
       longTime(granted / 1000),

@@ -39,7 +39,7 @@ class Reader {
         const fits = typeof value === 'string' && value.length <= MAX_TEXT;
         return fits
           ? value
-          : this.wrong(where, value, l10n.t('a text of up to {0} characters', MAX_TEXT));
+          : this.wrong(where, value, l10n.t('a string of up to {0} characters', MAX_TEXT));
       }
       case 'options':
         return this.options(value, where);
@@ -69,7 +69,7 @@ class Reader {
       Object.values(value).every((one) => ['string', 'number', 'boolean'].includes(typeof one));
     return isFit
       ? value
-      : this.wrong(where, value, l10n.t('an object with texts, numbers, true or false'));
+      : this.wrong(where, value, l10n.t('an object with strings, numbers, true or false'));
   }
 
   private list(field: Field & { kind: 'list' }, value: unknown, where: string): unknown {
@@ -83,7 +83,7 @@ class Reader {
   private group(fields: Fields, value: JsonObject, where: string): object {
     for (const name of Object.keys(value).filter((name) => !Object.hasOwn(fields, name))) {
       const known = nearestName(name, Object.keys(fields)) ?? '';
-      const message = l10n.t('{0} is not known here. Did you mean {1}?', clip(name), known);
+      const message = l10n.t('{0} is not recognized. Did you mean {1}?', clip(name), known);
       this.problems.push(problem('unknownField', inside(where, clip(name)), message));
     }
     const entries = Object.entries(fields).map(([name, field]) => {
@@ -126,8 +126,8 @@ function wantedNumber(field: NumberField, where: string): string {
   const [least, most] = [shown(field.minimum), shown(field.maximum)];
   if (field.maximum >= HUGE) {
     return field.whole
-      ? l10n.t('a whole number from {0} up', least)
-      : l10n.t('a number from {0} up', least);
+      ? l10n.t('a whole number of at least {0}', least)
+      : l10n.t('a number of at least {0}', least);
   }
   return field.whole
     ? l10n.t('a whole number from {0} to {1}', least, most)

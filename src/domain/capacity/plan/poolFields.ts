@@ -25,13 +25,16 @@ const instanceType = group(l10n.t('A type of server that the pool can be built f
     ),
     { most: 1000, default: 1 },
   ),
-  memoryBytes: real(l10n.t('Memory that a server has for the service. Less means more servers.'), {
-    least: LEAST_STORAGE,
-    default: 8 * GIB,
-    typical: [4 * GIB, 256 * GIB],
-  }),
+  memoryBytes: real(
+    l10n.t('Memory available to the service on each server. Less means more servers.'),
+    {
+      least: LEAST_STORAGE,
+      default: 8 * GIB,
+      typical: [4 * GIB, 256 * GIB],
+    },
+  ),
   diskBytes: real(
-    l10n.t('Disk space that a server has for the service. Less means more servers.'),
+    l10n.t('Disk space available to the service on each server. Less means more servers.'),
     { least: LEAST_STORAGE, default: 100 * GIB, typical: [100e9, 20e12] },
   ),
   pricePerMonth: real(l10n.t('Price per month in USD. 0 means unknown.'), {
@@ -44,7 +47,7 @@ export const pool = group(
   l10n.t('The servers behind ZooKeeper that do the work of a cache, queue or database.'),
   {
     preset: choice(
-      l10n.t('How requests find their server. This decides how even the load is.'),
+      l10n.t('How requests are routed to servers. This determines how even the load is.'),
       presets.map(({ id }) => id),
       'random',
     ),
@@ -64,12 +67,12 @@ export const pool = group(
     ),
     hottestKeyShare: share(
       l10n.t(
-        "Smallest share of all requests that goes to the hottest key. A cache's popularity may make it larger.",
+        "Minimum share of all requests that goes to the hottest key. A cache's popularity distribution may raise it.",
       ),
       0,
     ),
     hottestKeyCopies: count(
-      l10n.t('Number of servers that the hottest key is split or replicated over.'),
+      l10n.t('Number of servers that the hottest key is split or replicated across.'),
       { most: 10_000, default: 1 },
     ),
     percentile: real(l10n.t('Share of responses that must meet the response goal.'), {
@@ -88,10 +91,10 @@ export const pool = group(
       most: 1000,
       default: 1,
     }),
-    zones: count(l10n.t('Zones that the servers are spread over.'), { most: 100, default: 1 }),
+    zones: count(l10n.t('Zones that the servers are spread across.'), { most: 100, default: 1 }),
     survivesZoneLoss: flag(l10n.t('Whether all goals are met while one zone is down.'), false),
     instanceTypes: list(
-      l10n.t('Types of servers to choose from; the cheapest pool wins. Left out, a usual machine.'),
+      l10n.t('Server types to choose from; the cheapest pool wins. Defaults to a typical machine.'),
       instanceType,
     ),
   },
@@ -105,13 +108,13 @@ export const coordination = group(
       default: 100,
       typical: [10, 5000],
     }),
-    parentPathBytes: count(l10n.t('Length of the path that members register below.'), {
+    parentPathBytes: count(l10n.t('Length of the path that members register under.'), {
       most: 10_000,
       default: 30,
     }),
     memberNameBytes: count(l10n.t("Length of a member's name."), { most: 1000, default: 20 }),
     memberDataBytes: whole(l10n.t("Size of a member's data."), { most: 1e6, default: 100 }),
-    restartsPerHour: real(l10n.t('Restarts per hour of all members together.'), {
+    restartsPerHour: real(l10n.t('Restarts per hour across all members.'), {
       most: 1e6,
       default: 2,
     }),

@@ -95,7 +95,7 @@ export function reportPool(input: PlanInput, demand: Demand, choice: Choice, rep
     .add('pool.requestsPerSecond', load.lambda, '1/s', { because: demand.because })
     .add('pool.servers', servers, '1', {
       because: l10n.t(
-        '{0} must be left {1}. Limited by {2}: {3}',
+        '{0} must remain {1}. Limited by {2}: {3}',
         survivors,
         failuresOf(input.pool),
         constraintName(binding.id),
@@ -109,7 +109,7 @@ export function reportPool(input: PlanInput, demand: Demand, choice: Choice, rep
   report
     .add('pool.serverLimit', capacity, '1/s', {
       because: l10n.t(
-        'utilization × slots × rate of a slot: {0} × {1} × {2}/s. Dividing by the utilization would give {3}/s, more than a server can do',
+        'utilization × slots × rate per slot: {0} × {1} × {2}/s. Dividing by the utilization would give {3}/s, more than a server can handle',
         load.utilisationGoal,
         type.slots,
         short(type.requestsPerSecond),
@@ -205,7 +205,7 @@ function reportChange({ pool }: PlanInput, servers: number, lambda: number, repo
     report.note(
       'moduloIsNotConsistent',
       l10n.t(
-        '{0} places keys by remainder, which is not consistent hashing: one server more or less moves {1} of the keys. On a ring it would move {2}.',
+        '{0} places keys by modulo, which is not consistent hashing: adding or removing one server moves {1} of the keys. On a ring it would move {2}.',
         pool.preset,
         percent(movedByModulo(servers)),
         percent(movedByRing(servers)),
@@ -224,7 +224,9 @@ function reportChange({ pool }: PlanInput, servers: number, lambda: number, repo
     })
     .add('pool.movedByFailurePerSecond', lambda / servers, '1/s', {
       model: 'imbalance',
-      because: l10n.t('requests that reach a server without their data when one fails, 1/N of all'),
+      because: l10n.t(
+        'requests that reach a server without their data when one fails, 1/N of the total',
+      ),
     });
 }
 

@@ -39,7 +39,7 @@ export function saturated(asked: Saturation, shapes: readonly Shape[]): Problem 
   const { shape, busy } = best;
   const least = sumOf(busy);
   const facts = l10n.t(
-    'With {0}, {1} writes/s keep the ensemble {2} busy and {3} reads/s, pings included, {4}. The goal is at most {5}.',
+    "With {0}, {1} writes/s use {2} of the ensemble's capacity, and {3} reads/s, including pings, use {4}. The goal is at most {5}.",
     serversText(shape),
     short(writes),
     percent(busy.writes),
@@ -61,21 +61,21 @@ export function saturated(asked: Saturation, shapes: readonly Shape[]): Problem 
   const writesBind = busy.writes > busy.reads;
   const remedies = [
     ...(seconds <= ensemble.fields.burstSeconds.maximum
-      ? [l10n.t('give everything {0} s to come back (burstSeconds)', seconds)]
+      ? [l10n.t('allow {0} s for everything to recover (burstSeconds)', seconds)]
       : []),
     ...(writesBind && writeRoom >= 1
       ? [l10n.t('write at most {0}/s', short(roundedDown(writeRoom)))]
       : []),
     ...(!writesBind && pings > reads / 2
-      ? [l10n.t('ask for longer sessions, which ping less often')]
+      ? [l10n.t('use longer session timeouts, which need fewer pings')]
       : []),
     ...(!writesBind ? [l10n.t('cache in the clients')] : []),
     ...(least <= ensemble.fields.utilisationGoal.maximum
       ? [l10n.t('allow a utilization of {0}', Math.ceil(100 * least) / 100)]
       : []),
     writesBind
-      ? l10n.t('split the data over several ensembles (more servers do not write faster)')
-      : l10n.t('split the data over several ensembles'),
+      ? l10n.t('split the data across several ensembles (more servers do not write faster)')
+      : l10n.t('split the data across several ensembles'),
   ];
   return problem('ensembleSaturated', 'ensemble.utilisationGoal', `${facts} ${either(remedies)}`);
 }

@@ -15,7 +15,7 @@ const MOST_ITEM = 1e8;
 /** Inputs of a distributed cache, such as memcached behind a client-side ring. */
 const cache = {
   getsPerSecond: needed(
-    l10n.t('Average reads per second. Peaks come on top.'),
+    l10n.t('Average reads per second, not counting peaks.'),
     [1000, 500_000],
     20_000,
   ),
@@ -29,11 +29,15 @@ const cache = {
     default: 2,
   }),
   items: count(
-    l10n.t('Different items that clients ask for. With their size, they decide the memory.'),
+    l10n.t(
+      'Number of distinct items that clients request. With their size, it determines the memory needed.',
+    ),
     { most: 1e12, typical: [100_000, 100e6], example: 10e6 },
   ),
   itemBytes: real(
-    l10n.t('Mean size of an item with its key. With the number of items, it decides the memory.'),
+    l10n.t(
+      'Mean size of an item, including its key. With the number of items, it determines the memory needed.',
+    ),
     { least: 1, most: MOST_ITEM, typical: [100, 10_000], example: 1000 },
   ),
   itemOverheadBytes: real(l10n.t('Bytes that the cache adds to each item.'), {
@@ -42,7 +46,7 @@ const cache = {
   }),
   zipfExponent: real(
     l10n.t(
-      'Zipf exponent s: the item of rank i is asked for in proportion to i^−s. 0 means all alike.',
+      'Zipf exponent s: the item of rank i is requested in proportion to i^−s. 0 means all are equally popular.',
     ),
     {
       most: 3,
@@ -50,12 +54,12 @@ const cache = {
     },
   ),
   hitRatioGoal: real(
-    l10n.t('Share of reads that the cache answers. The rest goes to the store behind it.'),
+    l10n.t('Share of reads served by the cache. The rest go to the backing store.'),
     { most: 0.999, default: 0.9, typical: [0.8, 0.99] },
   ),
   memoryShare: part(l10n.t('Share of the memory that is used for items.'), 0.8, 1),
   backingStorePerSecond: perSecond(
-    l10n.t('Reads per second that the store behind can handle. 0 means no limit.'),
+    l10n.t('Reads per second that the backing store can handle. 0 means no limit.'),
   ),
 } as const;
 
@@ -121,7 +125,7 @@ const queue = {
     [100, 500_000],
     5000,
   ),
-  messageBytes: real(l10n.t('Mean size of a message. It decides disk and network.'), {
+  messageBytes: real(l10n.t('Mean message size. It determines disk and network usage.'), {
     least: 1,
     most: MOST_ITEM,
     typical: [100, 100_000],
@@ -142,7 +146,7 @@ const queue = {
     default: 3,
     typical: [2, 3],
   }),
-  retentionHours: real(l10n.t('How long messages are kept. It decides the disk space.'), {
+  retentionHours: real(l10n.t('How long messages are kept. It determines the disk space needed.'), {
     most: 1e6,
     default: 72,
     typical: [24, 7 * 24],
@@ -154,7 +158,7 @@ const queue = {
     default: 1,
   }),
   processingMs: real(
-    l10n.t('Mean time that a consumer needs for a message. It decides how many are needed.'),
+    l10n.t('Mean time a consumer needs per message. It determines how many consumers are needed.'),
     { least: 1e-3, most: 1e7, typical: [0.5, 100], example: 2 },
   ),
   processingVariation: real(l10n.t('Variance of that time, divided by its squared mean.'), {
@@ -162,7 +166,7 @@ const queue = {
     default: 1,
   }),
   consumerUtilisationGoal: part(l10n.t('Highest acceptable utilization of the consumers.'), 0.8),
-  lagGoalMs: real(l10n.t('Longest acceptable wait for a consumer, for 99 of 100 messages.'), {
+  lagGoalMs: real(l10n.t('Longest acceptable wait for a consumer, for 99 out of 100 messages.'), {
     least: 1e-3,
     most: 1e9,
     default: 1000,
@@ -171,11 +175,14 @@ const queue = {
     most: 1e7,
     default: 600,
   }),
-  drainGoalSeconds: real(l10n.t('Time until the backlog of that outage must be gone.'), {
-    least: 1,
-    most: 1e8,
-    default: 3600,
-  }),
+  drainGoalSeconds: real(
+    l10n.t('Time within which the backlog from that outage must be cleared.'),
+    {
+      least: 1,
+      most: 1e8,
+      default: 3600,
+    },
+  ),
   offsetsInZooKeeper: flag(l10n.t('Whether consumers store their offsets in ZooKeeper.'), false),
   offsetCommitSeconds: real(l10n.t("Time between two commits of a partition's offset."), {
     least: 0.001,
@@ -187,7 +194,7 @@ const queue = {
 /** Inputs of a sharded, replicated database. */
 const database = {
   readsPerSecond: needed(
-    l10n.t('Average reads per second. Peaks come on top.'),
+    l10n.t('Average reads per second, not counting peaks.'),
     [100, 200_000],
     5000,
   ),
@@ -205,18 +212,21 @@ const database = {
     default: 3,
     typical: [2, 3],
   }),
-  readQuorum: count(l10n.t('Number of copies that a read asks.'), { most: 9, default: 2 }),
+  readQuorum: count(l10n.t('Number of copies that a read queries.'), { most: 9, default: 2 }),
   writeQuorum: count(l10n.t('Number of copies that a write waits for.'), { most: 9, default: 2 }),
   replicaRoundTripsMs: list(
     l10n.t('Round trip from the coordinator to each copy. Missing ones count as 0.'),
     real('ms', { most: 60_000 }),
   ),
-  datasetBytes: real(l10n.t('Size of all data, counted once. It decides the disk space.'), {
-    least: LEAST_DATASET,
-    typical: [10e9, 100e12],
-    example: 1e12,
-  }),
-  growthPerYear: real(l10n.t('Growth of the data per year. The disks must have room for it.'), {
+  datasetBytes: real(
+    l10n.t('Size of all data, counted once. It determines the disk space needed.'),
+    {
+      least: LEAST_DATASET,
+      typical: [10e9, 100e12],
+      example: 1e12,
+    },
+  ),
+  growthPerYear: real(l10n.t('Data growth per year. The disks must have room for it.'), {
     most: 100,
     default: 0.5,
     typical: [0.1, 1],
@@ -228,7 +238,7 @@ const database = {
   }),
   diskShare: part(l10n.t('Share of the disk that may be used.'), 0.6, 1),
   shardsPerServer: count(l10n.t('Number of shards on each server.'), { most: 10_000, default: 10 }),
-  connections: whole(l10n.t('Connections in all client pools together. 0 means enough.'), {
+  connections: whole(l10n.t('Total connections in all client pools. 0 means enough.'), {
     most: 1e6,
     default: 0,
   }),

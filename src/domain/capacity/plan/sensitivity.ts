@@ -103,11 +103,11 @@ function zoneLost(input: PlanInput, { pool, shape }: Evaluation): Sensitivity {
   const said = [
     layout.survivesAnyZone
       ? l10n.t(
-          'the quorum stays with {0} of {1} voters',
+          'the quorum holds with {0} of {1} voters',
           layout.voters - (layout.layout[0] ?? 0),
           layout.voters,
         )
-      : l10n.t('losing the zone with most voters loses the quorum'),
+      : l10n.t('losing the zone with the most voters loses the quorum'),
   ];
   if (pool !== undefined) {
     const left = pool.size.servers - Math.ceil(pool.size.servers / input.pool.zones);

@@ -52,7 +52,7 @@ export function reportSizing(
   report.add('ensemble.disk', disk.neededBytes, 'B', {
     model: 'disk',
     because: l10n.t(
-      '{0} snapshots with their logs, a day without purge, a restart of everything and a reserve of a third, at least 10 GiB',
+      '{0} snapshots with their logs, a day without purging, a full restart and a one-third reserve, at least 10 GiB',
       input.snapshotsKept,
     ),
   });
@@ -82,18 +82,18 @@ export function reportSizing(
   report.add('ensemble.commitLogCount', times.commitLogCount, '1', {
     model: 'timeouts',
     because: l10n.t(
-      'writes during the {0} s that a restarting server is away',
+      'writes during the {0} s that a restarting server is down',
       short(input.restartSeconds),
     ),
   });
   report.add('ensemble.electionsPerYear', size.elections.perYear, '1', {
     model: 'elections',
-    because: l10n.t('failures of the leader'),
+    because: l10n.t('leader failures'),
   });
   report.add('ensemble.electionOutage', size.elections.secondsAYear, 's', {
     model: 'elections',
     because: l10n.t(
-      'time without writes; a silent loss takes {0} to notice',
+      'time without writes; a silent failure takes {0} to detect',
       ms(size.elections.silentDetectionMs / 1000),
     ),
   });
@@ -140,7 +140,7 @@ export function reportSizing(
   report.note(
     'tail',
     l10n.t(
-      'These are means. Pauses of up to {0} ms and snapshots make some writes much slower.',
+      'These are averages. Pauses of up to {0} ms and snapshots make some writes much slower.',
       short(input.gcPauseMs),
     ),
   );

@@ -48,7 +48,7 @@ export function accuracyText(accuracy: Accuracy): string {
     case 'documented':
       return l10n.t('documented');
     case 'counted':
-      return l10n.t('counted in the source');
+      return l10n.t('counted in the source code');
     case 'measured':
       return l10n.t('reported by operators');
     case 'estimated':
@@ -83,8 +83,8 @@ export function planText(
       ({ id, holds, because }) =>
         `  ${
           holds
-            ? l10n.t('{0}: goals hold. {1}', CASES[id], because)
-            : l10n.t('{0}: goals do not hold. {1}', CASES[id], because)
+            ? l10n.t('{0}: goals are met. {1}', CASES[id], because)
+            : l10n.t('{0}: goals are not met. {1}', CASES[id], because)
         }`,
     ),
     ...(notes.length === 0
@@ -115,8 +115,8 @@ export const missedTexts = ({ goals }: Plan): string[] =>
     .map((goal) => {
       const { is, wanted } = goalTexts(goal);
       return goal.relation === 'atMost'
-        ? l10n.t('{0} is {1}, at most {2} wanted. {3}', goal.name, is, wanted, goal.advice)
-        : l10n.t('{0} is {1}, at least {2} wanted. {3}', goal.name, is, wanted, goal.advice);
+        ? l10n.t('{0} is {1}; the goal is at most {2}. {3}', goal.name, is, wanted, goal.advice)
+        : l10n.t('{0} is {1}; the goal is at least {2}. {3}', goal.name, is, wanted, goal.advice);
     });
 
 export const relationText = (relation: Goal['relation']): string =>

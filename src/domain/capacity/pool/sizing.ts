@@ -50,7 +50,7 @@ export function constraintName(id: string): string {
     case 'replicas':
       return l10n.t('copies');
     case 'backingStore':
-      return l10n.t('the store behind');
+      return l10n.t('the backing store');
     default:
       return id;
   }
@@ -157,7 +157,7 @@ function utilisationOf(load: PoolLoad): Constraint {
     because: (servers) => {
       const { hottest, imbalance, utilisation } = poolState(load, servers);
       return l10n.t(
-        '{0} requests/s over {1} servers with an imbalance of {2} put {3}/s on the busiest, which is {4} busy; at most {5} is allowed',
+        '{0} requests/s across {1} servers with an imbalance of {2} put {3}/s on the busiest, which is {4} busy; at most {5} is allowed',
         short(load.lambda),
         servers,
         short(imbalance),
@@ -186,7 +186,7 @@ function latencyOf(load: PoolLoad): Constraint {
         servers,
         short(1000 * response),
       ),
-    remedy: l10n.t('Use faster servers, or allow a longer response.'),
+    remedy: l10n.t('Use faster servers, or allow a longer response time.'),
   };
 }
 
@@ -226,7 +226,7 @@ function hotKey(load: PoolLoad): Problem | undefined {
     'hotKey',
     'pool.hottestKeyShare',
     l10n.t(
-      'The hottest key alone puts {0}/s on one server, which can take {1}/s, so adding servers does not help. Split or replicate the key over at least {2} servers.',
+      'The hottest key alone puts {0}/s on one server, which can handle {1}/s, so adding servers does not help. Split or replicate the key across at least {2} servers.',
       short((lambda * hotShare) / load.hottestKeyCopies),
       short(load.utilisationGoal * server.slots * server.requestsPerSecond),
       fewest(fits, MOST_SERVERS),

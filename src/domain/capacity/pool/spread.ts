@@ -67,7 +67,7 @@ export function spreadOf(presetId: string, given: Options): Spread | Problem[] {
       imbalanceAt: remembered((servers) =>
         imbalanceQuantile(servers, Math.max(1, points(servers))),
       ),
-      because: l10n.t('95 of 100 {0} rings are at least this even', preset.id),
+      because: l10n.t('95 out of 100 {0} rings are at least this even', preset.id),
       queues: 'own',
       isQuantile: true,
       hasOwner: true,
@@ -121,7 +121,7 @@ function cellSpread(preset: string, options: Options, isAssigned: boolean): Spre
   return {
     imbalanceAt: (servers) =>
       Math.min(servers, Math.ceil((cells / servers) * factor) / (cells / servers)),
-    because: l10n.t('{0} deals out {1} pieces', preset, cells),
+    because: l10n.t('{0} distributes {1} pieces', preset, cells),
     queues: 'own',
   };
 }

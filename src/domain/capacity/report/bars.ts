@@ -21,9 +21,9 @@ function needBars({ pool }: Evaluation): ReportBars | undefined {
   const { survivors, servers: built, binding } = pool.size;
   return {
     id: 'needs',
-    title: l10n.t('Servers of the pool that each constraint asks for'),
+    title: l10n.t('Pool servers required by each constraint'),
     hint: l10n.t(
-      'The largest binds: {0} must be left after failures, so {1} are built.',
+      'The largest requirement applies: {0} must remain after failures, so {1} are planned.',
       survivors,
       built,
     ),
@@ -59,7 +59,7 @@ function goalBars(plan: Plan): ReportBars {
       return {
         label: resultLabel(name),
         value: Math.min(used, MOST_USED),
-        text: Number.isFinite(used) ? percent(used) : l10n.t('without end'),
+        text: Number.isFinite(used) ? percent(used) : l10n.t('infinite'),
         note: isMet ? values : l10n.t('{0}. {1}', values, advice),
         basis: basisOf(name, plan),
         state: isMet ? (i === 0 ? 'planned' : 'other') : 'over',
@@ -78,11 +78,11 @@ function outageBars(input: PlanInput, planned: Evaluation): ReportBars {
   };
   return {
     id: 'outages',
-    title: l10n.t('Outage a year by layout of the voters'),
+    title: l10n.t('Downtime per year by voter layout'),
     hint: l10n.t(
-      'The line is the goal. The scale is logarithmic: a bar a little longer is many times worse.',
+      'The line is the goal. The scale is logarithmic: a slightly longer bar is many times worse.',
     ),
-    columns: [l10n.t('Voters by zone'), l10n.t('Outage a year'), l10n.t('Survives')],
+    columns: [l10n.t('Voters by zone'), l10n.t('Downtime per year'), l10n.t('Survives')],
     scale: 'log',
     limit: 60 * goalMinutes,
     bars: outagesByLayout(input, planned).map(

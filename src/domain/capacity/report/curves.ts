@@ -22,14 +22,14 @@ function poolCurves(input: PlanInput, planned: Evaluation): ReportCurves | undef
   const [load, latency] = chart.planned;
   return {
     id: 'pool',
-    title: l10n.t('Response of the pool'),
+    title: l10n.t('Pool response time'),
     chart,
     xLabel: l10n.t('requests/s, all servers'),
-    yLabel: l10n.t('response of the busiest server'),
+    yLabel: l10n.t('response time of the busiest server'),
     curveLabels: Object.fromEntries(chart.curves.map(({ id }) => [id, id])),
     ownCurve: own,
     summary: l10n.t(
-      'At {0} planned, {1} is {2}; it grows without end at {3}.',
+      'At the planned {0}, {1} is {2}; it grows without bound at {3}.',
       valueText(load, '1/s'),
       own,
       valueText(latency, 's'),
@@ -44,14 +44,14 @@ function ensembleCurves(input: PlanInput, planned: Evaluation): ReportCurves {
   const [load, latency] = chart.planned;
   return {
     id: 'ensemble',
-    title: l10n.t('Write to the ensemble'),
+    title: l10n.t('Ensemble write time'),
     chart,
     xLabel: l10n.t('operations/s, reads and writes in the same mix'),
-    yLabel: l10n.t('mean time of a write'),
+    yLabel: l10n.t('mean write time'),
     curveLabels: { write: l10n.t('write') },
     ownCurve: 'write',
     summary: l10n.t(
-      'At {0}, the most that is planned, a write takes {1}; the ensemble is full at {2}.',
+      'At the planned peak of {0}, a write takes {1}; the ensemble saturates at {2}.',
       valueText(load, '1/s'),
       valueText(latency, 's'),
       valueText(chart.saturation ?? null, '1/s'),
@@ -76,7 +76,7 @@ function throughputCurves(planned: Evaluation): ReportCurves {
     curveLabels: Object.fromEntries(chart.curves.map(({ id }) => [id, l10n.t('{0} voters', id)])),
     ownCurve: String(voters),
     summary: l10n.t(
-      'More voters write more slowly and read faster: {0} voters can do {1} at {2} reads, {3} are planned.',
+      'More voters write more slowly and read faster: {0} voters can handle {1} at {2} reads; {3} are planned.',
       voters,
       `${short(planned.shape.burst.capacity)}/s`,
       percent(share),

@@ -38,7 +38,7 @@ export function groupsOf(results: Results): ReportGroup[] {
     pool: l10n.t('Pool'),
     zooKeeper: l10n.t('Load on ZooKeeper'),
     ensemble: l10n.t('Ensemble'),
-    uses: l10n.t('What uses it'),
+    uses: l10n.t('Systems that use it'),
   };
   const groups = new Map<string, string[]>();
   for (const { name } of results) {

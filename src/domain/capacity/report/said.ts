@@ -133,7 +133,7 @@ export function valueOf(
     case 'text':
       return { value: text };
     default:
-      return { problem: l10n.t('Change this in the text of the plan.') };
+      return { problem: l10n.t('Change this in the plan file.') };
   }
 }
 

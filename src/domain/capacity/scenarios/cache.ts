@@ -70,7 +70,7 @@ export function cacheDemand(
           model: 'che',
           accuracy: about(2),
           because: l10n.t(
-            '{0} of {1} reads/s go to the store behind',
+            '{0} of {1} reads/s go to the backing store',
             percent(1 - hitRatioGoal),
             short(gets),
           ),
@@ -91,7 +91,7 @@ export function cacheDemand(
         const after = afterLoss(servers, pool.load.spread.imbalanceAt(servers));
         report.goal('cache.backingStore', after, '1/s', {
           limit: limit,
-          advice: l10n.t('Raise the hit ratio, or use more and smaller servers.'),
+          advice: l10n.t('Raise the hit ratio, or use more, smaller servers.'),
         });
       }
     },
@@ -105,7 +105,7 @@ function missStorm(limit: number, misses: number, at: (servers: number) => numbe
     fits: (servers) => at(servers) <= limit,
     because: (servers) =>
       l10n.t(
-        'one cold server of {0} sends {1} reads/s to the store behind, which can handle {2}/s',
+        'one cold server out of {0} sends {1} reads/s to the backing store, which can handle {2}/s',
         servers,
         short(at(servers)),
         short(limit),
@@ -113,9 +113,9 @@ function missStorm(limit: number, misses: number, at: (servers: number) => numbe
     remedy:
       misses > limit
         ? l10n.t(
-            '{0} misses/s are already too many. Raise the hit ratio or the capacity of the store behind.',
+            '{0} misses/s are already too many. Raise the hit ratio or the capacity of the backing store.',
             short(misses),
           )
-        : l10n.t('Raise the capacity of the store behind.'),
+        : l10n.t('Raise the capacity of the backing store.'),
   };
 }

@@ -170,7 +170,7 @@ function latencies(
 
 const readText = (asked: number): string =>
   asked === 1
-    ? l10n.t('a read asks the nearest copy')
+    ? l10n.t('a read queries the nearest copy')
     : l10n.t('a read waits for all of the {0} nearest copies', asked);
 
 const writeText = (quorum: number, copies: number): string =>

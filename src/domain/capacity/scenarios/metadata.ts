@@ -61,7 +61,7 @@ export function metadataDemand(
         report.goal('metadata.largestDirectory', input.largestDirectory, '1', {
           limit: most,
           advice: l10n.t(
-            'Split the directory. Its listing does not fit into one reply from ZooKeeper.',
+            'Split the directory. Its listing does not fit in one reply from ZooKeeper.',
           ),
         });
       } else if (pool !== undefined) closedLoad(input, clients, work, pool, report);

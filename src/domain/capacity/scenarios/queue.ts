@@ -44,7 +44,7 @@ export function queueDemand(input: InputOf<'queue'>, loadFactor: number): Demand
         .add('queue.consumersPerGroup', needed, '1', {
           model: 'mgc',
           because: l10n.t(
-            '{0} messages/s of {1} ms keep {2} consumers busy; the goals for utilization, lag and backlog need the rest; at most {3}, one per partition',
+            '{0} messages/s at {1} ms each keep {2} consumers busy; the rest are needed for the utilization, lag and backlog goals; at most {3}, one per partition',
             short(burst),
             short(input.processingMs),
             short((burst * input.processingMs) / 1000),
@@ -59,7 +59,10 @@ export function queueDemand(input: InputOf<'queue'>, loadFactor: number): Demand
         .add('queue.meanLag', burst * consumers.wait, '1', {
           model: 'mgc',
           accuracy: about(input.processingVariation > 1 ? 30 : 5),
-          because: l10n.t('messages that wait on average, for {0} each', ms(consumers.wait)),
+          because: l10n.t(
+            'average number of waiting messages, each waiting {0}',
+            ms(consumers.wait),
+          ),
         })
         .add('queue.drainTime', consumers.drainTime, 's', {
           model: 'drain',

@@ -16,7 +16,7 @@ export function demandOf(
   const { cache, metadata, queue, database } = uses;
   if ([cache, metadata, queue, database].filter(Boolean).length > 1) {
     const message = l10n.t(
-      'A plan has the servers of one use: cache, metadata, queue or database. Make a plan for each.',
+      'A plan covers the servers for only one use: cache, metadata, queue or database. Make a plan for each.',
     );
     return [problem('severalPools', 'uses', message)];
   }

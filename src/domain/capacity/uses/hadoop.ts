@@ -13,17 +13,17 @@ export const hadoop = profile({
     ),
   },
   load: ({ nameservices, applicationsPerHour, keptApplications }) => ({
-    sessions: documented(3 * nameservices + 4, l10n.t('3 a name service, 2 a ResourceManager')),
+    sessions: documented(3 * nameservices + 4, l10n.t('3 per name service, 2 per ResourceManager')),
     sessionTimeoutMs: documented(10_000, l10n.t('ha.zookeeper.session-timeout.ms')),
     znodes: counted(
       30 + 3 * nameservices + 2 * keptApplications,
-      l10n.t('2 an application that is kept, 3 a name service'),
+      l10n.t('2 per retained application, 3 per name service'),
     ),
-    watches: estimated(10 * (nameservices + 1), l10n.t('10 a pair that may fail over')),
-    readsPerSecond: estimated(0, l10n.t('only a failover reads')),
+    watches: estimated(10 * (nameservices + 1), l10n.t('10 per failover pair')),
+    readsPerSecond: estimated(0, l10n.t('reads occur only during a failover')),
     writesPerSecond: counted(
       (6 * applicationsPerHour) / 3600,
-      l10n.t('6 an application; name services write at a failover only'),
+      l10n.t('6 per application; name services write only during a failover'),
     ),
     burstReads: counted(
       2 * keptApplications,
@@ -31,7 +31,7 @@ export const hadoop = profile({
     ),
     burstWrites: estimated(
       10 * (nameservices + 1) + 2 * keptApplications,
-      l10n.t('10 a failover, 2 an application that goes on'),
+      l10n.t('10 per failover, 2 per application that keeps running'),
     ),
     biggestBytes: documented(
       1_000_000,

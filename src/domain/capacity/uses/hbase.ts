@@ -10,7 +10,7 @@ export const hbase = profile({
   asks: {
     regionServers: count(l10n.t('Region servers.'), { most: 10_000, example: 10 }),
     tables: whole(l10n.t('Tables.'), { most: 100_000, example: 50 }),
-    clients: whole(l10n.t('Client processes, tasks of Spark and MapReduce included.'), {
+    clients: whole(l10n.t('Client processes, including Spark and MapReduce tasks.'), {
       most: 1e6,
       example: 100,
     }),
@@ -19,30 +19,30 @@ export const hbase = profile({
   load: ({ regionServers, tables, clients, peers }) => {
     const queues = regionServers * peers;
     return {
-      sessions: documented(regionServers + 2 + clients, l10n.t('1 a server, master and client')),
+      sessions: documented(regionServers + 2 + clients, l10n.t('1 per server, master and client')),
       sessionTimeoutMs: documented(90_000, l10n.t('zookeeper.session.timeout')),
       znodes: estimated(
         40 + 3 * regionServers + tables + LOGS * queues,
-        l10n.t('3 a region server, 1 a table, 30 logs for each server and peer'),
+        l10n.t('3 per region server, 1 per table, 30 logs per server and peer'),
       ),
-      watches: estimated(10 * regionServers + 3 * clients, l10n.t('10 a server, 3 a client')),
-      readsPerSecond: estimated(0, l10n.t('clients ask at their start only')),
+      watches: estimated(10 * regionServers + 3 * clients, l10n.t('10 per server, 3 per client')),
+      readsPerSecond: estimated(0, l10n.t('clients read only at startup')),
       writesPerSecond: estimated(
         2 * queues,
-        l10n.t('2 for each region server and peer; without replication none'),
+        l10n.t('2 per region server and peer; none without replication'),
       ),
       burstReads: estimated(
         20 * regionServers + 5 * clients,
-        l10n.t('20 a region server and 5 a client that start'),
+        l10n.t('20 per region server and 5 per client at startup'),
       ),
       burstWrites: estimated(
         10 * regionServers + 2 * clients + tables,
-        l10n.t('10 a region server, 2 a client, 1 a table'),
+        l10n.t('10 per region server, 2 per client, 1 per table'),
       ),
       biggestBytes: estimated(1000, l10n.t('state of a table or server')),
       mostChildren: estimated(
         Math.max(tables, regionServers, 10 * LOGS * Math.min(1, peers)),
-        l10n.t('tables, servers, or the logs of a peer that was away for hours'),
+        l10n.t('tables, servers, or the logs of a peer that was down for hours'),
       ),
       childNameBytes: 90,
       pathBytes: 100,

@@ -5,7 +5,7 @@ import { documented, estimated, profile } from './profile';
 export const nifi = profile({
   title: 'NiFi',
   asks: {
-    nodes: count(l10n.t('Nodes of the cluster.'), { most: 1000, example: 3 }),
+    nodes: count(l10n.t('Nodes in the cluster.'), { most: 1000, example: 3 }),
     components: whole(
       l10n.t('Processors that keep cluster state, such as those that list files.'),
       {
@@ -20,14 +20,14 @@ export const nifi = profile({
     }),
   },
   load: ({ nodes, components, runSeconds }) => ({
-    sessions: estimated(2 * nodes, l10n.t('2 a node')),
+    sessions: estimated(2 * nodes, l10n.t('2 per node')),
     sessionTimeoutMs: documented(3000, l10n.t('nifi.zookeeper.session.timeout')),
-    znodes: estimated(20 + components, l10n.t('1 a processor with cluster state')),
-    watches: estimated(5 * nodes, l10n.t('5 a node')),
-    readsPerSecond: estimated(components / runSeconds, l10n.t('1 a run')),
-    writesPerSecond: estimated(components / runSeconds, l10n.t('1 a run')),
-    burstReads: estimated(10 * nodes + components, l10n.t('10 a node, 1 a processor')),
-    burstWrites: estimated(10 * nodes + components, l10n.t('10 a node, 1 a processor')),
+    znodes: estimated(20 + components, l10n.t('1 per processor with cluster state')),
+    watches: estimated(5 * nodes, l10n.t('5 per node')),
+    readsPerSecond: estimated(components / runSeconds, l10n.t('1 per run')),
+    writesPerSecond: estimated(components / runSeconds, l10n.t('1 per run')),
+    burstReads: estimated(10 * nodes + components, l10n.t('10 per node, 1 per processor')),
+    burstWrites: estimated(10 * nodes + components, l10n.t('10 per node, 1 per processor')),
     biggestBytes: documented(1_000_000, l10n.t('state of a processor, at most 1 MB')),
     mostChildren: estimated(components, l10n.t('processors with cluster state')),
     childNameBytes: 36,

@@ -10,11 +10,11 @@ export const solr = profile({
   asks: {
     nodes: count(l10n.t('Solr nodes.'), { most: 10_000, example: 6 }),
     collections: count(l10n.t('Collections.'), { most: 100_000, example: 20 }),
-    shards: count(l10n.t('Shards of a collection. If they differ, those of the largest.'), {
+    shards: count(l10n.t('Shards per collection. If they differ, use the largest.'), {
       most: 10_000,
       example: 2,
     }),
-    replicas: count(l10n.t('Replicas of a shard.'), { most: 100, example: 2 }),
+    replicas: count(l10n.t('Replicas per shard.'), { most: 100, example: 2 }),
     configSets: count(l10n.t('Config sets.'), { most: 10_000, default: 1 }),
   },
   load: ({ nodes, collections, shards, replicas, configSets }) => {
@@ -24,15 +24,15 @@ export const solr = profile({
     return {
       sessions: documented(
         nodes,
-        l10n.t('1 a node. Clients with ZooKeeper’s addresses come on top'),
+        l10n.t('1 per node, not counting clients that connect to ZooKeeper directly'),
       ),
       sessionTimeoutMs: documented(30_000, l10n.t('zkClientTimeout in solr.xml')),
       znodes: counted(
         30 + nodes + collections * (6 + shards * (5 + replicas)) + 45 * configSets,
-        l10n.t('6 a collection, 5 a shard, 1 a replica, 45 a config set'),
+        l10n.t('6 per collection, 5 per shard, 1 per replica, 45 per config set'),
       ),
-      watches: estimated(15 * nodes + 3 * all, l10n.t('15 a node, 3 a replica')),
-      readsPerSecond: documented(0, l10n.t('searching and indexing ask nothing')),
+      watches: estimated(15 * nodes + 3 * all, l10n.t('15 per node, 3 per replica')),
+      readsPerSecond: documented(0, l10n.t('searching and indexing read nothing')),
       writesPerSecond: documented(0, l10n.t('searching and indexing write nothing')),
       burstReads: estimated(
         collections * changes * Math.min(nodes, each),
@@ -40,9 +40,11 @@ export const solr = profile({
       ),
       burstWrites: estimated(
         10 * all,
-        l10n.t('10 a replica, which is down, recovering and active, with 3 writes for each state'),
+        l10n.t(
+          '10 per replica, which goes through down, recovering and active, with 3 writes for each state',
+        ),
       ),
-      biggestBytes: counted(400 * each, l10n.t('state.json of a collection, 400 B a replica')),
+      biggestBytes: counted(400 * each, l10n.t('state.json of a collection, 400 B per replica')),
       mostChildren: counted(Math.max(collections, nodes), l10n.t('collections, or live nodes')),
       childNameBytes: 30,
       pathBytes: 50,

@@ -20,7 +20,7 @@ export function numberProblem(
   const { minimum, maximum, whole } = field;
   const [first, second] = readings(text, measure);
   if (first !== undefined && second !== undefined)
-    return l10n.t('Write {0} or {1}.', first, second);
+    return l10n.t('Enter {0} or {1}.', first, second);
   if (value === undefined) {
     return whole && maximum < FEW
       ? l10n.t('Enter a whole number, {0}.', rangeText(field, measure))
@@ -35,11 +35,11 @@ const FEW = 1000;
 
 function unitProblem(bare: number, measure: Measure, shown: string): string {
   if (measure.unsureUpTo !== undefined) {
-    return l10n.t('Write {0} or {1}.', `${bare} %`, formatQuantity(bare, measure));
+    return l10n.t('Enter {0} or {1}.', `${bare} %`, formatQuantity(bare, measure));
   }
   const unit = unitOf(shown) || unitOf(measure.examples[0]);
   return l10n.t(
-    'Give a unit, such as {0}.',
+    'Include a unit, such as {0}.',
     unit.startsWith('/') ? `${bare}${unit}` : `${bare} ${unit}`,
   );
 }

@@ -13,8 +13,8 @@ export const resultLabel = (name: string): string => LABELS.get(name) ?? name;
 export function goalValues(goal: Goal): string {
   const { is, wanted } = goalTexts(goal, figureText);
   return goal.relation === 'atMost'
-    ? l10n.t('{0}, at most {1} wanted', is, wanted)
-    : l10n.t('{0}, at least {1} wanted', is, wanted);
+    ? l10n.t('{0}, goal: at most {1}', is, wanted)
+    : l10n.t('{0}, goal: at least {1}', is, wanted);
 }
 
 /** Ratios that are parts of a whole, and not counts. */
@@ -23,7 +23,7 @@ const SHARES =
 
 /** A value beside the label of its result, which says of what is counted over a year that it is. */
 export const figureText: TextOf = (name, value, unit, digits) => {
-  if (value === null || !Number.isFinite(value)) return l10n.t('without end');
+  if (value === null || !Number.isFinite(value)) return l10n.t('infinite');
   if (unit === '1' && SHARES.test(name)) return percent(value, digits);
   if (isYearly(name, unit)) return longTime(value, digits);
   if (unit === 'h' && value >= 2 * HOURS_A_YEAR)

@@ -10,7 +10,7 @@ export type UseName = keyof typeof uses.fields | 'own';
 export const USE_NAMES = [...Object.keys(uses.fields), 'own'] as UseName[];
 
 export const titleOf = (use: UseName): string =>
-  use === 'own' ? l10n.t('Numbers of your own') : uses.fields[use].help;
+  use === 'own' ? l10n.t('Custom numbers') : uses.fields[use].help;
 
 /** Where a plan has what is said of a use. */
 export const placeOf = (use: UseName): readonly string[] =>

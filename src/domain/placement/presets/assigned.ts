@@ -167,7 +167,7 @@ export const assigned: readonly Definition[] = [
       version: 'Murmur3Partitioner',
       title: l10n.t('Cassandra tokens'),
       description: l10n.t(
-        'murmur3 x64 with signed tail bytes; a node owns what lies up to its tokens.',
+        'murmur3 x64 with signed tail bytes; a node owns the ranges that end at its tokens.',
       ),
       source: 'apache/cassandra MurmurHash.java; python driver 3.25',
       status: 'proved',

@@ -67,7 +67,7 @@ export const general: readonly Definition[] = [
       version: '31.1',
       title: 'Guava Hashing.consistentHash',
       description: l10n.t(
-        "Jump consistent hash with Java's rounding, which rarely leads to another bucket.",
+        "Jump consistent hash with Java's rounding, which in rare cases picks a different bucket.",
       ),
       options: [
         ofKeys(

@@ -76,7 +76,7 @@ export const nginx: readonly Definition[] = [
       id: 'nginx-consistent',
       title: 'nginx hash … consistent',
       description: l10n.t(
-        'hash $key consistent: 160 CRC-32 points per unit of weight, as Cache::Memcached::Fast.',
+        'hash $key consistent: 160 CRC-32 points per unit of weight, like Cache::Memcached::Fast.',
       ),
       picture: 'ring',
     },

@@ -32,7 +32,7 @@ export async function examinePlan(feature: ExamFeature, target: unknown): Promis
   const title = l10n.t('Examine Plan');
   const uri = await choosePlan(target, ui);
   if (uri.scheme !== 'file' || !vscode.workspace.isTrusted) {
-    throw new Error(l10n.t('Programs are only started from the files of a trusted workspace.'));
+    throw new Error(l10n.t('Programs can only be started from files in a trusted workspace.'));
   }
   const document = await vscode.workspace.openTextDocument(uri);
   const { input } = readPlanText(document);
@@ -58,7 +58,7 @@ export async function examinePlan(feature: ExamFeature, target: unknown): Promis
       voters + observers,
     ),
     detail: l10n.t(
-      'They use all available processor and disk time for two to three minutes, and some are killed under load. Everything is removed afterwards, and no other server is touched.',
+      'They use all available processor and disk time for two to three minutes, and some are killed under load. Everything is removed afterward, and no other server is touched.',
     ),
     action: l10n.t('Examine'),
   });
@@ -87,7 +87,7 @@ export async function examinePlan(feature: ExamFeature, target: unknown): Promis
     chosen: [],
   };
   const hint = l10n.t(
-    'Select what also applies to the planned servers, or press Escape to keep the plan as it is.',
+    'Select the values that also apply to the planned servers, or press Escape to leave the plan unchanged.',
   );
   const chosen = await pickSome(ui, question, hint);
   const fields = new Set(chosen.map(({ field }) => field));

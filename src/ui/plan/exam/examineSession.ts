@@ -40,7 +40,7 @@ export async function choosePlace(
       },
       ...open.map((session) => ({
         label: nameOf(session.id) ?? session.id,
-        detail: l10n.t('Raises its load to that of the plan. Nothing is killed.'),
+        detail: l10n.t('Raises its load to the planned level. Nothing is killed.'),
         value: session,
       })),
     ],
@@ -59,9 +59,9 @@ export async function examineSession(
   await sampler.sampleNow();
   const { reads, writes } = facts.computed.load;
   const agreed = await ui.confirm({
-    message: l10n.t('Put the load of the plan on {0}?', name),
+    message: l10n.t('Put the planned load on {0}?', name),
     detail: l10n.t(
-      'Its servers are {0}. For a minute they get up to {1} reads/s and {2} writes/s, on znodes that are deleted afterwards, and write 1 GB of log at most. It ends early when writes take twice as long as before, or a session expires.',
+      'Its servers are {0}. For one minute they receive up to {1} reads/s and {2} writes/s, on znodes that are deleted afterward, and write at most 1 GB of log data. The test ends early if writes take twice as long as before or a session expires.',
       sampler.servers.map(({ address }) => address).join(', '),
       short(reads),
       short(writes),

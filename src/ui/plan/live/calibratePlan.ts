@@ -26,7 +26,7 @@ export async function calibratePlan(ports: LivePorts, target: unknown): Promise<
   const { name, measurement } = measured;
   const at = new Date().toISOString().slice(0, 16).replace('T', ' ');
   const calibrated = () =>
-    calibrate(input, measurement.seen, measurement.sessions, l10n.t('{0} UTC at {1}', at, name));
+    calibrate(input, measurement.seen, measurement.sessions, l10n.t('{0} UTC on {1}', at, name));
   const calibration = calibrated();
   await showPlan(uri);
   await answers.show(
@@ -41,9 +41,9 @@ export async function calibratePlan(ports: LivePorts, target: unknown): Promise<
   const [first] = residuals;
   const summary = first
     ? shortResidual(first, measurement.seen)
-    : l10n.t('the servers tell no latencies');
+    : l10n.t('the servers report no latencies');
   if (parameters.length === 0) {
-    const message = l10n.t('{0}. The inputs of the plan are as measured already.', summary);
+    const message = l10n.t('{0}. The plan’s inputs already match the measurements.', summary);
     ui.notify({ severity: 'info', message });
     return;
   }
@@ -52,7 +52,7 @@ export async function calibratePlan(ports: LivePorts, target: unknown): Promise<
     placeholder: summary,
     ...measuredItems(parameters),
   };
-  const hint = l10n.t('Tick the values to take over, or press Escape to leave the plan as it is.');
+  const hint = l10n.t('Select the values to apply, or press Escape to leave the plan unchanged.');
   const chosen = await pickSome(ui, question, hint);
   const fields = new Set(chosen.map(({ field }) => field));
   const shared = inEnglish(calibrated).parameters.filter(({ field }) => fields.has(field));

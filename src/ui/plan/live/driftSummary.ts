@@ -8,11 +8,11 @@ export function driftSummary(name: string, drift: Drift): string {
   const outcome =
     differing === 0
       ? unknown === 0
-        ? l10n.t('{0} runs as planned', name)
-        : l10n.t('{0} does not differ from the plan as far as its servers tell', name)
+        ? l10n.t('{0} is running as planned', name)
+        : l10n.t('{0} matches the plan, based on what its servers report', name)
       : differing === 1
-        ? l10n.t('{0} differs from the plan in one point', name)
-        : l10n.t('{0} differs from the plan in {1} points', name, differing);
+        ? l10n.t('{0} has 1 difference from the plan', name)
+        : l10n.t('{0} has {1} differences from the plan', name, differing);
   const rest = unknown === 0 ? '' : ` (${l10n.t('{0} unknown', unknown)})`;
   return l10n.t('{0}{1}. Headroom: {2}', outcome, rest, headroomText(drift.headroom));
 }

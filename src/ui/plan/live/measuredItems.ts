@@ -17,7 +17,7 @@ export function measuredItems(
         ? { label, detail: from, value: parameter }
         : {
             label,
-            detail: l10n.t('Not trusted: {0}. {1}', doubt, from),
+            detail: l10n.t('Unreliable: {0}. {1}', doubt, from),
             icon: 'warning',
             value: parameter,
           };

@@ -16,7 +16,7 @@ export async function takeInputs(measured: readonly MeasuredInput[], ui: UserInp
   if (hasUses(input)) {
     throw new Error(
       l10n.t(
-        'This plan works out its load from what uses the ensemble. Choose or create one with numbers of your own.',
+        'This plan derives its load from the systems that use the ensemble. Choose or create a plan where you enter the numbers yourself.',
       ),
     );
   }
@@ -27,10 +27,10 @@ export async function takeInputs(measured: readonly MeasuredInput[], ui: UserInp
   await showPlan(uri);
   const question = {
     title: l10n.t('Use This Load in a Plan'),
-    placeholder: l10n.t('Choose the values to take over'),
+    placeholder: l10n.t('Choose the values to apply'),
     items,
     chosen: measured,
   };
-  const hint = l10n.t('Tick the values to take over, or press Escape to leave the plan as it is.');
+  const hint = l10n.t('Select the values to apply, or press Escape to leave the plan unchanged.');
   await applyMeasured(document, await pickSome(ui, question, hint));
 }

@@ -58,7 +58,7 @@ export async function chooseStart(ports: ChoicePorts): Promise<Start[]> {
   const items = ports.setups.flatMap((setup) => itemsOf(setup, ports));
   if (items.length === 0) {
     throw new Error(
-      l10n.t('Neither docker compose nor a ZooKeeper installation is on the path of VS Code.'),
+      l10n.t('Neither docker compose nor a ZooKeeper installation was found on VS Code’s PATH.'),
     );
   }
   const placeholder = l10n.t('Select how to start the servers');
@@ -87,11 +87,11 @@ function refusal(
   const name = shown(file);
   switch (problem) {
     case 'notLoopback':
-      return l10n.t('{0} is not started: not all of its ports are on 127.0.0.1.', name);
+      return l10n.t('{0} was not started: not all of its ports are on 127.0.0.1.', name);
     case 'dataElsewhere':
-      return l10n.t('{0} is not started: its data are not in a folder beside it.', name);
+      return l10n.t('{0} was not started: its data is not in a folder next to it.', name);
     case 'noPort':
-      return l10n.t('{0} is not started: it names no port for clients.', name);
+      return l10n.t('{0} was not started: it does not specify a client port.', name);
   }
 }
 
@@ -112,14 +112,14 @@ function serverItems(
   return [
     ...installations.map((installation) => ({
       label,
-      detail: l10n.t('Ports of this machine alone: {0}', numbers),
+      detail: l10n.t('Ports on this machine only: {0}', numbers),
       description: installation.name,
       icon: 'server-process',
       value: () => startBy(installation),
     })),
     {
-      label: l10n.t('{0} by another installation…', label),
-      detail: l10n.t('Choose the zkServer.sh of a ZooKeeper that is unpacked somewhere.'),
+      label: l10n.t('{0}, using another installation…', label),
+      detail: l10n.t('Choose the zkServer.sh of an unpacked ZooKeeper distribution.'),
       icon: 'folder-opened',
       value: other,
     },
@@ -148,14 +148,14 @@ function composeItems(
     if (problem !== undefined) {
       throw new Error(
         l10n.t(
-          '{0} is not started: {1} may reach beyond this machine or the folder of the file.',
+          '{0} was not started: {1} may reach beyond this machine or the file’s folder.',
           ...[shown(file), problem],
         ),
       );
     }
     if (ports.length === 0) {
       throw new Error(
-        l10n.t('{0} is not started: it publishes port 2181 of no server.', shown(file)),
+        l10n.t('{0} was not started: it does not publish port 2181 for any server.', shown(file)),
       );
     }
     const process = { title: l10n.t('ZooKeeper'), folder: dirname(file), ensemble: file };
@@ -163,7 +163,7 @@ function composeItems(
   };
   return [
     {
-      label: l10n.t('Containers by docker compose'),
+      label: l10n.t('Containers with docker compose'),
       description: files.map(shown).join(', '),
       icon: 'package',
       value: start,

@@ -33,7 +33,7 @@ export async function runLocalEnsemble(
 ): Promise<void> {
   const { workspace } = vscode;
   if (!workspace.isTrusted) {
-    throw new Error(l10n.t('Programs are only started from the files of a trusted workspace.'));
+    throw new Error(l10n.t('Programs can only be started from files in a trusted workspace.'));
   }
   const own = plan && workspace.getWorkspaceFolder(plan);
   const folders = own ? [own] : (workspace.workspaceFolders ?? []);
@@ -43,7 +43,7 @@ export async function runLocalEnsemble(
     ui.notify({
       severity: 'warning',
       message: l10n.t(
-        'There are no files of an ensemble for this machine alone. Write the target “local” or docker-compose.yml first.',
+        'There are no files for a local ensemble. Write the “local” target or docker-compose.yml first.',
       ),
       actions: [
         {
@@ -72,7 +72,7 @@ export async function runLocalEnsemble(
   const connectionId = await savedConnection(store, connectString);
   ui.notify({
     severity: 'info',
-    message: l10n.t('The ensemble serves at {0}.', connectString),
+    message: l10n.t('The ensemble is serving at {0}.', connectString),
     actions: [
       {
         label: l10n.t('Connect'),

@@ -41,7 +41,9 @@ export async function startLocal(ports: LocalPorts): Promise<string> {
   const starts = await chooseStart(ports);
   const ready = await makeRoom(starts, ports);
   const groups = await inOrder(starts, ready, ports);
-  const waiting = l10n.t('Waiting until the ensemble serves; it goes on when you stop waiting');
+  const waiting = l10n.t(
+    'Waiting for the ensemble to be ready; it keeps starting if you stop waiting',
+  );
   await work(waiting, (cancelled, tell) =>
     abortable(runGroups(groups, ready, ports, tell), cancelled),
   );
@@ -75,13 +77,13 @@ async function makeRoom(
   if (others.length > 0) {
     const agreed = await ui.confirm({
       message: l10n.t(
-        'End {0} and start all servers?',
+        'Stop {0} and start all servers?',
         others.map(({ title }) => title).join(', '),
       ),
       detail: l10n.t(
-        'What still runs was started from other files, or does not say from which. It would be another ensemble beside the new servers. Its data are kept.',
+        'The servers that are still running were started from different or unknown files. They would form a separate ensemble next to the new servers. Their data is kept.',
       ),
-      action: l10n.t('End and Start All'),
+      action: l10n.t('Stop and Start All'),
     });
     if (!agreed) throw new Cancelled();
     await Promise.all(others.map(({ end }) => end()));
@@ -91,7 +93,7 @@ async function makeRoom(
     if (held.includes(port) || (await ask(port, signal)) === undefined) continue;
     throw new Error(
       l10n.t(
-        'Port {0} is taken by another ZooKeeper, or by this one with another list of servers. End it, then start the ensemble again.',
+        'Port {0} is in use by another ZooKeeper, or by this one with a different server list. Stop it, then start the ensemble again.',
         port,
       ),
     );
@@ -137,9 +139,9 @@ async function endOf(process: LocalProcess, { run }: LocalPorts): Promise<never>
   const code = await run(process);
   throw new Error(
     code === undefined
-      ? l10n.t('{0} was ended before the ensemble served.', process.title)
+      ? l10n.t('{0} was stopped before the ensemble was ready.', process.title)
       : l10n.t(
-          '{0} ended with code {1} before the ensemble served. Its terminal says why.',
+          '{0} exited with code {1} before the ensemble was ready. See its terminal for details.',
           ...[process.title, code],
         ),
   );
@@ -161,7 +163,7 @@ async function untilServing(
     } catch (error) {
       throw new Error(
         l10n.t(
-          'Only {0} of {1} servers serve after {2} s. Their terminals say why.',
+          'Only {0} of {1} servers are serving after {2} s. See their terminals for details.',
           ...[count, all.length, LIMIT_MS / 1000],
         ),
         { cause: error },

@@ -151,7 +151,7 @@ export class PlanEditor {
         ? drift && outcomeOf(drift, compared.reality) === 'unknown'
           ? l10n.t('No differences in what the servers of {0} report, {1}', compared.name, when)
           : l10n.t('{0} ran as planned, {1}', compared.name, when)
-        : l10n.t('What differed at {0}, {1}', compared.name, when);
+        : l10n.t('Differences on {0}, {1}', compared.name, when);
     return { title, items };
   }
 

@@ -63,7 +63,7 @@ function curvesOf({ model, measured, load, promises }: Exam): ReportCurves {
   const saturation = promised('throughput');
   return {
     id: 'exam',
-    title: l10n.t('Write to the ensemble on this machine'),
+    title: l10n.t('Writes to the ensemble on this machine'),
     chart: {
       x: '1/s',
       y: 's',
@@ -76,7 +76,7 @@ function curvesOf({ model, measured, load, promises }: Exam): ReportCurves {
       saturation,
     },
     xLabel: l10n.t('operations/s, reads and writes in the same mix'),
-    yLabel: l10n.t('mean time of a write'),
+    yLabel: l10n.t('mean write time'),
     curveLabels: { measured: l10n.t('measured'), model: l10n.t('model') },
     ownCurve: 'measured',
     summary: l10n.t(

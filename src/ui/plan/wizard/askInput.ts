@@ -33,9 +33,7 @@ export async function askInput(
     prompt: [field.help, typicalText(field, measure), originOf(wizard, path)]
       .filter(Boolean)
       .join(' '),
-    placeholder: field.isOpen
-      ? l10n.t('Leave it empty if you do not know')
-      : rangeText(field, measure),
+    placeholder: field.isOpen ? l10n.t('Leave empty if you don’t know') : rangeText(field, measure),
     value: shown,
     validate: (typed) =>
       field.isOpen && typed.trim() === '' ? undefined : numberProblem(typed, field, measure, shown),

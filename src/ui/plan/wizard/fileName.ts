@@ -21,7 +21,7 @@ export async function askFileName(wizard: PlanWizard, question: Question): Promi
   for (;;) {
     const text = await ui.input({
       ...question,
-      prompt: l10n.t('File of the plan in the folder {0}.', folder.name),
+      prompt: l10n.t('File name for the plan, in the folder {0}.', folder.name),
       value: wizard.path,
       validate: async (typed) => {
         const problem = nameProblem(typed);
@@ -33,7 +33,9 @@ export async function askFileName(wizard: PlanWizard, question: Question): Promi
     if (!exists) return;
     const isAgreed = await ui.confirm({
       message: l10n.t('Replace {0}?', wizard.path),
-      detail: l10n.t('There is a file already. Undo in its editor brings back what was in it.'),
+      detail: l10n.t(
+        'The file already exists. You can restore its contents with Undo in its editor.',
+      ),
       action: l10n.t('Replace'),
     });
     if (isAgreed) return;

@@ -31,7 +31,7 @@ export async function askReview(wizard: PlanWizard, question: Question): Promise
     const items: PickItem<Choice>[] = [
       ...outcome(wizard),
       {
-        label: l10n.t('Something else uses it too…'),
+        label: l10n.t('Add another workload…'),
         detail: l10n.t('Another system on the same ensemble.'),
         icon: 'add',
         value: 'use',
@@ -86,7 +86,7 @@ function outcome(wizard: PlanWizard): PickItem<Choice>[] {
   if (!isProblems(computed)) return resultItems(computed);
   return [
     {
-      label: l10n.t('Create the plan with its problems'),
+      label: l10n.t('Create the plan despite its problems'),
       description: l10n.t('infeasible'),
       icon: 'warning',
       value: 'create',

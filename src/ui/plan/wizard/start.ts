@@ -11,7 +11,7 @@ export async function askStart(wizard: PlanWizard, question: Question): Promise<
   const items: PickItem<StartSource | undefined>[] = [
     {
       label: l10n.t('A new ensemble'),
-      detail: l10n.t('Nothing runs yet, or nothing of it matters.'),
+      detail: l10n.t('Nothing is running yet, or you want to start from scratch.'),
       icon: 'add',
       value: undefined,
     },

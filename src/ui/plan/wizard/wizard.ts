@@ -107,7 +107,7 @@ export function useQuestion(names: readonly UseName[]): {
   items: PickItem<UseName>[];
 } {
   return {
-    placeholder: l10n.t('What uses it? More can be added later.'),
+    placeholder: l10n.t('What will use the ensemble? You can add more later.'),
     items: names.map((name) => ({ label: titleOf(name), value: name })),
   };
 }

@@ -220,7 +220,7 @@ describe('calibrate', () => {
       /^ {2}write time at 300 writes\/s: model says .* ms.*server says\s+3.1 ms \(\+\d+ %\)/,
     );
     expect(Math.max(...text.split('\n').map(({ length }) => length))).toBeLessThanOrEqual(68);
-    expect(text.indexOf('model says')).toBeLessThan(text.indexOf('Inputs of the plan'));
+    expect(text.indexOf('model says')).toBeLessThan(text.indexOf('Plan inputs'));
   });
 
   it('names the check that a value fails, and keeps to itself what some servers do not tell', () => {
@@ -228,13 +228,13 @@ describe('calibrate', () => {
     const idle = observed({ ...none, silent: 1 });
     const { parameters, ...others } = calibrate(plan, idle, NO_SESSIONS, 'today');
     const doubts = Object.fromEntries(parameters.map(({ field, doubt }) => [field, doubt]));
-    const why = '0 writes in 30 s: the rate is known to ±100 %';
+    const why = '0 writes in 30 s: the rate is accurate to ±100 %';
     expect(doubts).toMatchObject({ 'ownLoad.writesPerSecond': why });
     expect(doubts).toHaveProperty(['ownLoad.sessions'], undefined);
     expect(doubts).not.toHaveProperty(['ownLoad.readsPerSecond']);
     const text = calibrationText({ parameters, ...others }).replace(/\n +/g, ' ');
     expect(text).toContain(
-      `ownLoad.writesPerSecond: 100 → 0 (change of the zxid over 30 s, measured today; NOT TRUSTED: ${why})`,
+      `ownLoad.writesPerSecond: 100 → 0 (change in the zxid over 30 s, measured today; NOT TRUSTED: ${why})`,
     );
     const apart = calibrate(plan, observed({ flushes: 20 }), NO_SESSIONS, 'today');
     expect(apart.parameters.filter(({ doubt }) => doubt).map(({ field }) => field)).toEqual([

@@ -64,7 +64,7 @@ describe('drift', () => {
     const found = drift({ writes: 600, writeCount: 18_000 });
     expect(drifted(found)).toEqual(['writes']);
     const [writes] = found.comparisons.filter(({ name }) => name === 'writes');
-    expect(writes?.message).toBe('Writes per second: 600 measured, 2 times the plan of 300.');
+    expect(writes?.message).toBe('Writes per second: 600 measured, 2 times the planned 300.');
     expect(writes?.fix).toEqual({
       field: 'ownLoad.writesPerSecond',
       value: 600,
@@ -90,7 +90,7 @@ describe('drift', () => {
     const absent = drift({ present: 2 }, away);
     expect(drifted(absent)).toEqual(['presence']);
     expect(driftText(absent).replace(/\n +/g, ' ')).toContain(
-      's3 cannot be reached; the ensemble survives 0 more failures',
+      's3 cannot be reached; the ensemble can survive 0 more failures',
     );
     const alone = ensembleOf(answered('s1', 'standalone'));
     expect(drift({ voters: 1 }, alone).comparisons[0]?.message).toBe('1 voter, 3 planned.');
@@ -141,7 +141,7 @@ describe('drift', () => {
       message: 'Watches: 200 planned; 1 of 3 servers does not report it.',
     });
     const much = verdict(5000);
-    expect(much?.message).toBe('Watches: at least 5000 measured, 25 times the plan of 200.');
+    expect(much?.message).toBe('Watches: at least 5000 measured, 25 times the planned 200.');
     expect(much?.fix).toBeUndefined();
   });
 
