@@ -2,7 +2,7 @@ import type { DashboardServer, DashboardSnapshot } from '../../src/protocol/dash
 import { paletteOf, type Colours } from '../shared/colours';
 import { themeColour } from '../shared/theme';
 import type { NamedLine } from './charts';
-import type { Ink } from './plot';
+import type { CanvasTheme } from './plot';
 
 /** In high contrast, lines differ in more than their colour. */
 const DASHES: readonly (readonly number[])[] = [[], [7, 3], [2, 3], [9, 3, 2, 3], [4, 4]];
@@ -36,7 +36,7 @@ export function linesOf(
   return [all, ...lines];
 }
 
-export function inkOf(): Ink {
+export function inkOf(): CanvasTheme {
   const theme = getComputedStyle(document.documentElement);
   const colour = (name: string, other: string): string =>
     themeColour(theme, name) || themeColour(theme, other) || 'gray';

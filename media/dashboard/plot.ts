@@ -17,7 +17,7 @@ export interface Line {
 }
 
 /** Colours of the theme that a canvas needs as they are. */
-export interface Ink {
+export interface CanvasTheme {
   readonly text: string;
   readonly grid: string;
   readonly gridAlpha: number;
@@ -36,7 +36,7 @@ export interface PlotInput {
   readonly lines: readonly Line[];
   readonly markers: readonly DashboardMarker[];
   readonly band: Band | undefined;
-  readonly ink: Ink;
+  readonly ink: CanvasTheme;
 }
 
 const READS = CHARTS.indexOf('reads');

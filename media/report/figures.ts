@@ -5,7 +5,7 @@ import { element } from '../shared/dom';
 import type { Tip, Tooltips } from '../shared/tooltip';
 
 /** A value that is no result of the plan itself. */
-interface Derived {
+interface DerivedFigure {
   readonly label: string;
   readonly text: string;
   readonly why: string;
@@ -42,7 +42,7 @@ export class Figures {
   }
 
   /** A value that rests on the model of a result: with that model's tip, if there is one. */
-  derived({ label, text, why, basis }: Derived): HTMLElement {
+  derived({ label, text, why, basis }: DerivedFigure): HTMLElement {
     const result = this.byName.get(basis);
     if (!result) return element('span', {}, text);
     return this.value({ ...result, label, text, because: why });

@@ -2,7 +2,7 @@ import './language';
 import * as l10n from '@vscode/l10n';
 import { changeInputs, type InputChange } from '../../src/domain/capacity/plan/edit';
 import { reportOf } from '../../src/domain/capacity/report/report';
-import { saidIn } from '../../src/domain/capacity/report/said';
+import { sentencesIn } from '../../src/domain/capacity/report/sentences';
 import type {
   ReportDetails,
   ReportFigure,
@@ -25,7 +25,7 @@ import {
   place,
   restSections,
 } from './sections';
-import { Said } from './said';
+import { InputSentences } from './inputSentences';
 import '../shared/page.css';
 import './report.css';
 
@@ -35,7 +35,7 @@ const disclosures = new Disclosures(savedState()?.open ?? [], () =>
   saveState({ open: disclosures.saved }),
 );
 const head = element('header');
-const said = new Said((change) => show(change));
+const said = new InputSentences((change) => show(change));
 const found = element('div');
 /** These stay while a text is no plan: who types goes through many that are none. */
 const answer = element('div');
@@ -64,7 +64,7 @@ function show(change?: InputChange): void {
     const actions = element('div', { className: 'actions' }, ...buttons);
     head.replaceChildren(element('h1', {}, name), actions);
   }
-  const inputs = readable(() => saidIn(text));
+  const inputs = readable(() => sentencesIn(text));
   if (inputs) said.show(inputs);
   const isPlan = outcome.kind === 'plan';
   const isHidden = !isPlan && outcome.isInfeasible;

@@ -34,7 +34,7 @@ export class Controls {
     setText(this.edit, strings.editServers);
     setText(this.identify, strings.identify);
     this.edit.classList.toggle('hidden', !isListed);
-    setText(this.texts.kind, strings.layout);
+    setText(this.texts.kind, strings.format);
     setText(this.texts.preset, strings.preset);
     setText(this.note, presetNote);
     this.kindField.classList.toggle('hidden', kinds.length === 0);

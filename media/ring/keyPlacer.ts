@@ -143,28 +143,30 @@ function sideOf(input: RingPlacementInput | undefined): Side | undefined {
   return isProblems(placement) ? undefined : { placement, rows: input.rows };
 }
 
-interface Placed {
+interface PlacedChunk {
   readonly owners: Int32Array;
   readonly later: Int32Array | undefined;
   readonly density: Uint32Array;
 }
 
 /** One hash for both sides where they hash alike, which is most of the work. */
-function placeAll(keys: KeyBytes, now: Side, after: Side | undefined, into: Placed): void {
+function placeAll(keys: KeyBytes, now: Side, after: Side | undefined, into: PlacedChunk): void {
   const isOneHash =
     after?.placement.hashName === now.placement.hashName && after.placement.decidesByHash;
   const { placement, rows } = now;
-  const scale = placement.layout.kind === 'ring' ? PARTS / placement.layout.range : 0;
+  const scale = placement.division.kind === 'ring' ? PARTS / placement.division.range : 0;
   for (let i = 0; i < keys.count; i++) {
     const key = keys.bytesAt(i);
     const hash = placement.hashInto(key);
     const [hi, lo] = [hash[0] ?? 0, hash[1] ?? 0];
-    const owner = placement.decidesByHash ? placement.layout.find(hi, lo) : placement.ownerOf(key);
+    const owner = placement.decidesByHash
+      ? placement.division.find(hi, lo)
+      : placement.ownerOf(key);
     into.owners[i] = rows[owner] ?? -1;
     const part = Math.floor(hi * scale);
     if (scale > 0) into.density[part] = (into.density[part] ?? 0) + 1;
     if (!after || !into.later) continue;
-    const next = isOneHash ? after.placement.layout.find(hi, lo) : after.placement.ownerOf(key);
+    const next = isOneHash ? after.placement.division.find(hi, lo) : after.placement.ownerOf(key);
     into.later[i] = after.rows[next] ?? -1;
   }
 }

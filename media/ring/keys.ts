@@ -7,7 +7,7 @@ import { follow } from './follow';
 const PASTE_DELAY_MS = 300;
 const EXAMPLE = 'user:{1..100000}';
 
-type Tell = (message: FromRingPage) => void;
+type PostMessage = (message: FromRingPage) => void;
 
 /** Where keys come from, how often they are asked for, and how many servers hold each. */
 export class KeysPanel {
@@ -37,7 +37,7 @@ export class KeysPanel {
   private timer = 0;
 
   constructor(
-    private readonly tell: Tell,
+    private readonly tell: PostMessage,
     table: HTMLElement,
   ) {
     const { texts } = this;

@@ -1,12 +1,12 @@
 /** A label that is wanted at a place on the circle (0 at the top, clockwise, to 1). */
-export interface Wanted {
+export interface LabelRequest {
   readonly place: number;
   /** Who has more stays when there is no room for all. */
   readonly priority: number;
 }
 
 /** Where a label goes: beside the circle at height `y`, 0 in its middle. */
-export type Placed<W> = W & {
+export type PlacedLabel<W> = W & {
   readonly side: 'left' | 'right';
   readonly y: number;
 };
@@ -20,7 +20,10 @@ export interface LabelRoom {
 }
 
 /** Labels on both sides of a circle, none over another; some of them where there is no room for all. */
-export function placeLabels<W extends Wanted>(wanted: readonly W[], room: LabelRoom): Placed<W>[] {
+export function placeLabels<W extends LabelRequest>(
+  wanted: readonly W[],
+  room: LabelRoom,
+): PlacedLabel<W>[] {
   const fitting = Math.max(0, Math.floor((2 * room.height) / room.lineHeight));
   return (['right', 'left'] as const).flatMap((side) => {
     const all = wanted
@@ -34,7 +37,7 @@ export function placeLabels<W extends Wanted>(wanted: readonly W[], room: LabelR
 const APART = 2;
 
 /** Of many, those that can stay beside their arcs: leader lines shall not run across the ring. */
-function spread<W extends Wanted>(wanted: readonly W[], room: LabelRoom): W[] {
+function spread<W extends LabelRequest>(wanted: readonly W[], room: LabelRoom): W[] {
   const kept: W[] = [];
   for (const one of wanted) {
     const y = heightOf(one, room);
@@ -46,17 +49,17 @@ function spread<W extends Wanted>(wanted: readonly W[], room: LabelRoom): W[] {
   return kept;
 }
 
-const heightOf = ({ place }: Wanted, { radius }: LabelRoom): number =>
+const heightOf = ({ place }: LabelRequest, { radius }: LabelRoom): number =>
   -radius * Math.cos(2 * Math.PI * place);
 
 /** One pass down pushes labels apart, one pass up brings back those that went below the edge. */
-function column<W extends Wanted>(
+function column<W extends LabelRequest>(
   wanted: readonly W[],
   side: 'left' | 'right',
   room: LabelRoom,
-): Placed<W>[] {
+): PlacedLabel<W>[] {
   const { lineHeight, height } = room;
-  const yOf = (one: Wanted): number => heightOf(one, room);
+  const yOf = (one: LabelRequest): number => heightOf(one, room);
   const sorted = [...wanted].sort((a, b) => yOf(a) - yOf(b));
   const edge = height - lineHeight / 2;
   const ys = sorted.map((one) => Math.max(-edge, Math.min(edge, yOf(one))));

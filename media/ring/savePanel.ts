@@ -2,8 +2,8 @@ import type { RingSnapshot } from '../../src/protocol/ring';
 import { element, setText } from '../shared/dom';
 import { fill } from '../shared/text';
 
-export type Saved = 'copy' | 'png' | 'svg' | 'ring' | 'placement' | 'moves' | 'pool';
-const ALL: readonly Saved[] = ['copy', 'png', 'svg', 'placement', 'moves', 'ring', 'pool'];
+export type SaveKind = 'copy' | 'png' | 'svg' | 'ring' | 'placement' | 'moves' | 'pool';
+const ALL: readonly SaveKind[] = ['copy', 'png', 'svg', 'placement', 'moves', 'ring', 'pool'];
 
 /** Ways out: the picture, what it shows as data, the ring itself, and configuration. */
 export class SavePanel {
@@ -14,7 +14,7 @@ export class SavePanel {
     button: element('button', { type: 'button', className: 'secondary' }),
   }));
 
-  constructor(save: (what: Saved) => void) {
+  constructor(save: (what: SaveKind) => void) {
     const row = element('div', { className: 'controls' });
     for (const { what, button } of this.buttons) {
       button.dataset['save'] = what;

@@ -24,7 +24,7 @@ export interface ServerTableActions {
 }
 
 /** A column that sorts by a value; numbers have the greatest first. */
-interface Sorted extends Column<Part> {
+interface SortableColumn extends Column<Part> {
   readonly value: (part: Part) => number | string;
 }
 
@@ -72,13 +72,13 @@ export class ServerTable {
     setText(this.title, strings.servers);
     setText(this.filterText, strings.filter);
     const columns = columnsOf(input);
-    const name: Sorted = {
+    const name: SortableColumn = {
       title: strings.server,
       isNumber: false,
       text: ({ server }) => server.label,
       value: ({ server }) => server.label,
     };
-    const change: Sorted = {
+    const change: SortableColumn = {
       title: strings.whatIf,
       text: () => '',
       value: ({ server }) => (server.change ? 1 : 0),
@@ -152,7 +152,7 @@ function newRow(): HTMLTableRowElement {
 }
 
 /** Only columns that say something about these servers, the most important first. */
-function columnsOf({ snapshot, parts, keys }: ServerTableInput): Sorted[] {
+function columnsOf({ snapshot, parts, keys }: ServerTableInput): SortableColumn[] {
   const { strings, servers, after } = snapshot;
   const some = (test: (server: RingServer) => boolean): boolean => servers.some(test);
   const pair = (before: string, later: string | undefined): string =>
@@ -163,7 +163,7 @@ function columnsOf({ snapshot, parts, keys }: ServerTableInput): Sorted[] {
     format: (value: number) => string,
     now: (part: Part) => number | undefined,
     later: (part: Part) => number | undefined = () => undefined,
-  ): Sorted => ({
+  ): SortableColumn => ({
     title,
     text: (part) => {
       const [value, next] = [now(part), after ? later(part) : undefined];
@@ -173,7 +173,7 @@ function columnsOf({ snapshot, parts, keys }: ServerTableInput): Sorted[] {
     },
     value: (part) => (after ? later(part) : undefined) ?? now(part) ?? 0,
   });
-  const text = (title: string, of: (server: RingServer) => string): Sorted => {
+  const text = (title: string, of: (server: RingServer) => string): SortableColumn => {
     return {
       title,
       isNumber: false,
@@ -183,7 +183,7 @@ function columnsOf({ snapshot, parts, keys }: ServerTableInput): Sorted[] {
   };
   const moved = (sign: string) => (part: number) => (part === 0 ? '' : sign + percent(part));
   const hasKeys = parts.keys > 0;
-  const columns: (Sorted | false)[] = [
+  const columns: (SortableColumn | false)[] = [
     {
       title: strings.ratio,
       text: ({ fair, ratio }) => (fair > 0 ? times(ratio) : '–'),

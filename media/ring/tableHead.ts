@@ -1,7 +1,7 @@
 import { select } from 'd3';
 
 /** What rows are sorted by, and how another column is chosen. */
-export interface Sorting {
+export interface SortOrder {
   readonly by: string;
   readonly isDescending: boolean;
   readonly choose: (title: string) => void;
@@ -11,7 +11,7 @@ export interface Sorting {
 export function showHead(
   table: HTMLTableElement,
   titles: readonly string[],
-  sorting?: Sorting,
+  sorting?: SortOrder,
 ): void {
   const heads = select(table.tHead?.rows[0] ?? null)
     .selectAll('th')

@@ -1,7 +1,7 @@
 import { select } from 'd3';
 import { element, setText } from '../shared/dom';
 import { rowWindow, scrollToRow, type ListShape } from './virtual';
-import { showHead, type Sorting } from './tableHead';
+import { showHead, type SortOrder } from './tableHead';
 
 const LEAST_COLUMNS = 2;
 
@@ -19,7 +19,7 @@ export interface TableContent<R> {
   readonly last?: string;
   readonly columns: readonly Column<R>[];
   readonly total: number;
-  readonly sorting?: Sorting;
+  readonly sorting?: SortOrder;
 }
 
 export interface VirtualTableOptions<R> {

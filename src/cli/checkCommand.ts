@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { writeFile } from 'node:fs/promises';
 import { messageOf } from '../base/assert';
-import { driftOf, outcomeOf, type Outcome } from '../domain/capacity/live/drift';
-import { driftText } from '../domain/capacity/live/driftText';
+import { driftOf, outcomeOf, type Outcome } from '../domain/live/drift';
+import { driftText } from '../domain/live/driftText';
 import { parsePlan } from '../domain/capacity/plan/document';
 import { isProblems } from '../domain/problem';
 import type { ConnectionState, ZkClient } from '../zk/client';
@@ -72,10 +72,10 @@ async function check(argv: string[]): Promise<number> {
   if (text === undefined) return EXIT_CODES.unknown;
   const document = parsePlan(text);
   if (isProblems(document)) return refuse(path, document, EXIT_CODES.unknown);
-  const reality = await realityOf(live, values);
-  const drift = driftOf(document.input, reality);
+  const state = await liveStateOf(live, values);
+  const drift = driftOf(document.input, state);
   if (isProblems(drift)) return refuse(path, drift, EXIT_CODES.unknown);
-  const outcome = outcomeOf(drift, reality);
+  const outcome = outcomeOf(drift, state);
   await write(json ? `${JSON.stringify({ outcome, ...drift }, null, 2)}\n` : driftText(drift));
   if (sarif !== undefined) await writeFile(sarif, sarifReport(drift, { path, text }));
   if (junit !== undefined) await writeFile(junit, junitReport(drift, path));
@@ -91,7 +91,7 @@ const NO_SESSION: ConnectionState = {
   readOnly: false,
 };
 
-async function realityOf(connectString: string, values: EnsembleValues) {
+async function liveStateOf(connectString: string, values: EnsembleValues) {
   const { address, reach } = accessTo(connectString, values);
   const byWord = await configByWord(address.hosts, reach);
   const config =

@@ -1,4 +1,4 @@
-import type { Comparison, Drift } from '../domain/capacity/live/drift';
+import type { Comparison, Drift } from '../domain/live/drift';
 import { parsePath } from '../domain/capacity/plan/paths';
 import { PlanPlaces } from '../domain/capacity/plan/places';
 

@@ -11,15 +11,15 @@ export class UsageError extends Error {}
 export type OptionTable = NonNullable<ParseArgsConfig['options']>;
 
 /** What can be typed, and what it does. */
-export type Explained = Readonly<Record<string, string>>;
+export type HelpEntries = Readonly<Record<string, string>>;
 
 /** Commands that share their options. The texts are parts of `zkw --help`. */
 export interface CommandGroup {
   readonly names: readonly string[];
-  readonly usage: Explained;
+  readonly usage: HelpEntries;
   readonly options: OptionTable;
-  readonly optionHelp?: Explained;
-  readonly environment?: Explained;
+  readonly optionHelp?: HelpEntries;
+  readonly environment?: HelpEntries;
   /** Runs the command in `argv` and returns the exit code. */
   run(argv: string[]): Promise<number>;
 }

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { wrapped } from '../domain/columns';
-import type { CommandGroup, Explained } from './command';
+import type { CommandGroup, HelpEntries } from './command';
 
 const WIDTH = 100;
 /** Where texts begin. */
@@ -36,7 +36,7 @@ export const helpText = (groups: readonly CommandGroup[]): string =>
     '',
   ].join('\n');
 
-function table(rows: Explained, column: number): string {
+function table(rows: HelpEntries, column: number): string {
   const lines = Object.entries(rows).map(([typed, text]) => {
     const start = `  ${typed}`;
     return start.length >= column

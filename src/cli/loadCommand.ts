@@ -3,7 +3,7 @@ import { columnsOf } from '../domain/columns';
 import { short } from '../domain/numbers';
 import type { ZPath } from '../domain/znode/path';
 import { KINDS, type LoadReport } from '../zk/load/generator';
-import { logBytesOf } from '../zk/load/ground';
+import { logBytesOf } from '../zk/load/loadZnodes';
 import { ownPath, runLoad } from '../zk/load/runLoad';
 import { type CommandGroup, FAILED, readArguments, UsageError } from './command';
 import { confirmLoad } from './confirmation';

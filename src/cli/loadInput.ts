@@ -5,7 +5,7 @@ import { planFacts } from '../domain/config/facts';
 import { isProblems } from '../domain/problem';
 import { BYTES, COUNT, type Measure, parseQuantity, PER_SECOND, SECONDS } from '../domain/quantity';
 import type { LoadRates } from '../zk/load/generator';
-import type { Contents } from '../zk/load/ground';
+import type { Contents } from '../zk/load/loadZnodes';
 import { UsageError } from './command';
 import { readPlanFile } from './planCommand';
 

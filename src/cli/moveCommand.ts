@@ -69,7 +69,7 @@ function textOf({ moved, error, needless, keyCount, servers }: Report): string {
   const lines = [
     error > 0 ? `moved\t${moved.toFixed(6)}\t+-${error.toFixed(6)}` : `moved\t${moved.toFixed(6)}`,
     ...(needless
-      ? [`needlessly\t${needless.share.toFixed(6)}\t${needless.cause} ${needless.cure}`]
+      ? [`needlessly\t${needless.share.toFixed(6)}\t${needless.cause} ${needless.fix}`]
       : []),
     ...(keyCount ? [`moved keys\t${keyCount.movedKeys}\tof ${keyCount.keys}`] : []),
     'server\tgains\tloses',
@@ -84,7 +84,7 @@ function markdownOf({ moved, needless, keyCount, servers }: Report): string {
   const lines = [
     `**${percent(moved)} of all keys move${needless ? `, ${percent(needless.share)} needlessly` : ''}.**`,
     ...(keyCount ? [`Of ${keyCount.keys} keys these are ${keyCount.movedKeys}.`] : []),
-    ...(needless ? ['', plain(`${needless.cause} ${needless.cure}`)] : []),
+    ...(needless ? ['', plain(`${needless.cause} ${needless.fix}`)] : []),
     ...(rows.length > 0 ? ['', '| server | gains | loses |', '| --- | ---: | ---: |'] : []),
     ...rows.map(
       ({ name, gains, loses }) => `| ${plain(name)} | ${percent(gains)} | ${percent(loses)} |`,

@@ -111,11 +111,11 @@ async function run(argv: string[]): Promise<number> {
   }
 }
 
-type Values = Parameters<typeof placementOf>[0] & { readonly pool?: string | undefined };
+type PlacementOptions = Parameters<typeof placementOf>[0] & { readonly pool?: string | undefined };
 
 /** The placement that the arguments describe, of a pool with its name. */
 async function placedBy(
-  values: Values,
+  values: PlacementOptions,
   servers: string | undefined,
 ): Promise<{ readonly name?: string; readonly placement: Placement }> {
   const { pool, preset, set } = values;

@@ -35,7 +35,7 @@ const OPTIONS = {
 const NOTHING = new Uint8Array(0);
 
 /** Says what may not be read: an answer without it is incomplete. */
-class Missing {
+class UnreadableReporter {
   code = 0;
   readonly onClosed = (path: ZPath, { code }: ZkError): void => {
     complain(l10n.t('{0}: not allowed to list its children ({1})', path, code));
@@ -83,7 +83,7 @@ export const subtreeCommands: CommandGroup = {
   run,
 };
 
-type Values = ReturnType<typeof read>['values'];
+type SubtreeOptions = ReturnType<typeof read>['values'];
 
 const read = (argv: string[]) => readArguments(argv, { ...ENSEMBLE_OPTIONS, ...OPTIONS });
 
@@ -115,7 +115,12 @@ async function run(argv: string[]): Promise<number> {
   });
 }
 
-async function find(client: ZkClient, top: ZPath, pacer: Pacer, values: Values): Promise<number> {
+async function find(
+  client: ZkClient,
+  top: ZPath,
+  pacer: Pacer,
+  values: SubtreeOptions,
+): Promise<number> {
   const { name, text, regex } = values;
   const [wanted, ...others] = [name, text, regex].filter((one) => one !== undefined);
   if (wanted === undefined || others.length > 0) {
@@ -126,7 +131,7 @@ async function find(client: ZkClient, top: ZPath, pacer: Pacer, values: Values):
     name === undefined
       ? { text: wanted, isRegex: regex !== undefined, matchCase }
       : { text: `^${globSource(name)}$`, isRegex: true, matchCase };
-  const missing = new Missing();
+  const missing = new UnreadableReporter();
   const options = { pacer, rules: [], most: Infinity, onClosed: missing.onClosed };
   const where = { in: name === undefined ? ('values' as const) : ('names' as const) };
   for await (const match of findZnodes(client, top, query, { ...options, ...where })) {
@@ -154,12 +159,12 @@ async function printSizes(
   client: ZkClient,
   top: ZPath,
   pacer: Pacer,
-  values: Values,
+  values: SubtreeOptions,
 ): Promise<number> {
   const depth = count(values.depth, '--depth');
   const most = values.top === undefined ? Infinity : count(values.top, '--top');
   const found: SubtreeSize[] = [];
-  const missing = new Missing();
+  const missing = new UnreadableReporter();
   const tree = readTree(client, top, { pacer, onClosed: missing.onClosed });
   for await (const size of sizes(tree, depth)) found.push(size);
   found.sort((a, b) => b.bytes - a.bytes || b.znodes - a.znodes || (a.path < b.path ? -1 : 1));
@@ -179,7 +184,7 @@ async function exportTo(
   client: ZkClient,
   top: ZPath,
   pacer: Pacer,
-  values: Values & { readonly address: string },
+  values: SubtreeOptions & { readonly address: string },
 ): Promise<number> {
   const { output, address } = values;
   let [unreadable, ephemerals] = [0, 0];
@@ -206,9 +211,9 @@ async function exportTo(
   return FAILED;
 }
 
-async function diff(left: string, right: string, values: Values): Promise<number> {
+async function diff(left: string, right: string, values: SubtreeOptions): Promise<number> {
   let result = 0;
-  const missing = new Missing();
+  const missing = new UnreadableReporter();
   await withTree(left, values, missing, (a) =>
     withTree(right, values, missing, async (b) => {
       for await (const difference of differences(a, b)) {
@@ -228,8 +233,8 @@ function signOf({ left, right }: Difference): '+' | '-' | '~' {
 /** @param place a file or a folder, else a connect string and a path with a blank between */
 async function withTree(
   place: string,
-  values: Values,
-  { onClosed }: Missing,
+  values: SubtreeOptions,
+  { onClosed }: UnreadableReporter,
   task: (tree: AsyncIterable<TreeZnode>) => Promise<void>,
 ): Promise<void> {
   const [, address, path] = /^(\S+) (\/.*)$/.exec(place) ?? [];

@@ -7,7 +7,7 @@ import { isProblems } from '../domain/problem';
 import type { FileChange } from '../domain/config/changes';
 import { configChanges } from '../domain/config/configChanges';
 import { type PlanFacts, planFacts } from '../domain/config/facts';
-import { isTarget, SERVER_TARGETS, type Target, TARGETS } from '../domain/config/file';
+import { isTarget, SERVER_TARGETS, type ConfigTarget, TARGETS } from '../domain/config/file';
 import { leavesFolder, realPathWith } from '../domain/config/inside';
 import { noteText } from '../domain/config/noteText';
 import { isName, nameFrom } from '../domain/config/names';
@@ -31,7 +31,7 @@ export interface WriteConfigOptions {
 const MOST_BYTES = 4 << 20;
 
 /** Targets as they are typed. */
-export function targetsOf(names: readonly string[]): ReadonlySet<Target> {
+export function targetsOf(names: readonly string[]): ReadonlySet<ConfigTarget> {
   const targets = names.filter(isTarget);
   if (targets.length < names.length) {
     throw new UsageError(l10n.t('--targets takes a list of {0}', TARGETS.join(', ')));
@@ -119,9 +119,9 @@ async function writeOptions(
  * All that a folder can have, of which what is not there is passed by. Reasons may have other words
  * in each version, so `PLAN.md` is none of it.
  */
-async function checked(folder: string): Promise<Target[]> {
+async function checked(folder: string): Promise<ConfigTarget[]> {
   const zooCfg = (await readAll(folder, ['zoo.cfg'])).get('zoo.cfg') ?? '';
-  const others: readonly Target[] = [
+  const others: readonly ConfigTarget[] = [
     'summary',
     'dynamic', // belongs to the zoo.cfg that names it
     ...(zooCfg.includes('metricsProvider.className') ? [] : (['metrics'] as const)),

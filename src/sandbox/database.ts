@@ -7,7 +7,7 @@ import { DataTree } from './tree';
 import { Watches } from './watches';
 
 /** What a server cannot know by itself. */
-export interface Surroundings {
+export interface ServerEnvironment {
   /** ms since 1970 */
   now(): number;
   randomBytes(count: number): Uint8Array;
@@ -27,10 +27,10 @@ export class Database {
 
   constructor(
     limits: SessionLimits,
-    private readonly surroundings: Surroundings,
+    private readonly environment: ServerEnvironment,
   ) {
-    const firstId = (BigInt(surroundings.now()) << 16n) | 1n;
-    this.sessions = new Sessions(limits, firstId, (count) => surroundings.randomBytes(count));
+    const firstId = (BigInt(environment.now()) << 16n) | 1n;
+    this.sessions = new Sessions(limits, firstId, (count) => environment.randomBytes(count));
   }
 
   get tree(): DataTree {
@@ -46,7 +46,7 @@ export class Database {
   }
 
   now(): number {
-    return this.surroundings.now();
+    return this.environment.now();
   }
 
   /** Serves one request; what takes a transaction's number is a write. */

@@ -1,10 +1,10 @@
 import { createServer, type AddressInfo, type Server } from 'node:net';
 import { digestIdentity, type Identity } from './access';
 import { Connection, type Host } from './connection';
-import { Database, type Surroundings } from './database';
+import { Database, type ServerEnvironment } from './database';
 import type { SessionLimits } from './sessions';
 
-export interface SandboxOptions extends Surroundings, SessionLimits {
+export interface SandboxOptions extends ServerEnvironment, SessionLimits {
   /** 0 takes any that is free. */
   readonly port: number;
   /** The `user:password` of whom alone it serves; without one, of all on this machine. */

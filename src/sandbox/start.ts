@@ -25,7 +25,7 @@ export type FromWorker =
   | { readonly type: 'done'; readonly id: number; readonly result: unknown }
   | { readonly type: 'refused'; readonly id: number; readonly problem: string };
 
-type Listening = FromWorker & { readonly type: 'listening' };
+type ListeningMessage = FromWorker & { readonly type: 'listening' };
 
 /** What a sandbox does when it is asked. All but `reset` are about the past, and reject without one. */
 export interface Tasks {
@@ -90,7 +90,7 @@ export async function startSandbox(options: SandboxOptions): Promise<Sandbox> {
   const workerData: WorkerInput = { port, tickMs: TICK_MS, content, login, texts };
   const worker = new Worker(workerFile, { workerData });
   const asked = new Map<number, Deferred>();
-  const { port: listening, position } = await new Promise<Listening>((resolve, reject) => {
+  const { port: listening, position } = await new Promise<ListeningMessage>((resolve, reject) => {
     worker.once('error', reject);
     worker.on('message', (message: FromWorker) => {
       if (message.type === 'listening') resolve(message);

@@ -29,7 +29,7 @@ export interface CreateRequest {
 const MAX_TTL_MS = 0xff_ffff_ffffn;
 const MODES = Object.entries(CreateFlag) as [keyof typeof CreateFlag, number][];
 
-export interface Written {
+export interface WriteResult {
   readonly path: string;
   readonly stat: ZnodeStat;
 }
@@ -39,7 +39,7 @@ export function create(
   tx: Transaction,
   caller: Caller,
   request: CreateRequest,
-): Written {
+): WriteResult {
   const mode = MODES.find(([, flag]) => flag === request.flags)?.[0];
   if (mode === undefined) throw refused('BadArguments');
   const lifetime = lifetimeOf(mode, request.ttlMs);

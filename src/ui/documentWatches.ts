@@ -4,7 +4,7 @@ import type { ZnodeStat } from '../domain/znode/stat';
 import type { Session, Sessions } from '../zk/sessions';
 import { parseZnodeUri } from './uri';
 
-interface Watched {
+interface WatchedDocument {
   readonly uri: vscode.Uri;
   session: Session | undefined;
   hold: Disposable | undefined;
@@ -13,7 +13,7 @@ interface Watched {
 /** Keeps open documents watched, over reconnecting by hand too: each session is held anew. */
 export class DocumentWatches implements Disposable {
   private readonly store = new DisposableStore();
-  private readonly watched = new Set<Watched>();
+  private readonly watched = new Set<WatchedDocument>();
 
   /**
    * `onSession` is called for documents whose connection was opened after they were, `onStat` with
@@ -28,7 +28,7 @@ export class DocumentWatches implements Disposable {
   }
 
   watch(uri: vscode.Uri): Disposable {
-    const watched: Watched = { uri, session: undefined, hold: undefined };
+    const watched: WatchedDocument = { uri, session: undefined, hold: undefined };
     this.watched.add(watched);
     this.attach(watched);
     return toDisposable(() => {
@@ -48,7 +48,7 @@ export class DocumentWatches implements Disposable {
   }
 
   /** Holds the znode in the session of now; true when that is another one than before. */
-  private attach(watched: Watched): boolean {
+  private attach(watched: WatchedDocument): boolean {
     const znode = parseZnodeUri(watched.uri);
     const session = znode && this.sessions.get(znode.connectionId);
     if (session === watched.session) return false;

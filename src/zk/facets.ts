@@ -1,11 +1,11 @@
 import type { ZPath } from '../domain/znode/path';
-import type { Facet, Reading } from './znodeChange';
+import type { Facet, FacetReading } from './znodeChange';
 
 /** One facet of one znode that somebody shows, as last read. */
-export interface HeldFacet extends Reading {
-  names: Reading['names'];
-  stat: Reading['stat'];
-  error: Reading['error'];
+export interface HeldFacet extends FacetReading {
+  names: FacetReading['names'];
+  stat: FacetReading['stat'];
+  error: FacetReading['error'];
   holders: number;
   isLoaded: boolean;
   /** When it was read, in milliseconds. */

@@ -39,10 +39,10 @@ const OPERATIONS = new Map([
 ]);
 
 function through<A, R>(operation: Operation<A, R>, payload: (result: R) => object) {
-  return [operation.opCode, { operation, payload } as Through] as const;
+  return [operation.opCode, { operation, payload } as RawOperation] as const;
 }
 
-interface Through {
+interface RawOperation {
   readonly operation: Operation<unknown, unknown>;
   readonly payload: (result: unknown) => object;
 }

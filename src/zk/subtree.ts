@@ -13,7 +13,7 @@ export interface SubtreeEvent {
   readonly error?: ZkError;
 }
 
-interface Followed {
+interface FollowedZnode {
   readonly holds: DisposableStore;
   /** Undefined as long as the znode isn't known to exist. */
   reported: ZnodeStat | undefined;
@@ -28,7 +28,7 @@ interface Followed {
  */
 export class Subtree implements Disposable {
   private readonly store = new DisposableStore();
-  private readonly nodes = new Map<ZPath, Followed>();
+  private readonly nodes = new Map<ZPath, FollowedZnode>();
   private firstReport: 'present' | 'created' = 'present';
 
   constructor(
@@ -105,7 +105,7 @@ export class Subtree implements Disposable {
     await this.compareNames(path, node);
   }
 
-  private async compareNames(path: ZPath, { names }: Followed): Promise<void> {
+  private async compareNames(path: ZPath, { names }: FollowedZnode): Promise<void> {
     const now = this.model.peekChildren(path);
     if (!now) return;
     const gone = new Set(names);
@@ -118,7 +118,7 @@ export class Subtree implements Disposable {
     await Promise.all(added.map((name) => this.add(childPath(path, name))));
   }
 
-  private compareReadability(path: ZPath, node: Followed): void {
+  private compareReadability(path: ZPath, node: FollowedZnode): void {
     const error = this.model.peekError(path, 'children');
     const isUnreadable = error?.code === 'NoAuth';
     if (isUnreadable && !node.isUnreadable) this.report({ type: 'unreadable', path, error });
@@ -126,7 +126,7 @@ export class Subtree implements Disposable {
   }
 
   /** It does not exist, but its parent's list still has it: it may be back before that is read. */
-  private vanish(path: ZPath, node: Followed): void {
+  private vanish(path: ZPath, node: FollowedZnode): void {
     for (const name of node.names) this.remove(childPath(path, name));
     node.names.clear();
     if (node.reported) this.report({ type: 'deleted', path });

@@ -19,7 +19,7 @@ export interface ZnodeChange {
 }
 
 /** A facet as it was read: without names, stat and error there is no such znode. */
-export interface Reading {
+export interface FacetReading {
   readonly path: ZPath;
   readonly facet: Facet;
   readonly names: readonly string[] | undefined;
@@ -28,14 +28,14 @@ export interface Reading {
 }
 
 /** What happened between two readings of the same facet, or undefined when nothing shown differs. */
-export function changeBetween(before: Reading, after: Reading): ZnodeChange | undefined {
+export function changeBetween(before: FacetReading, after: FacetReading): ZnodeChange | undefined {
   const { path } = after;
   if (after.error?.code === 'NoNode') return before.error ? undefined : { path, type: 'deleted' };
   if (before.error?.code !== after.error?.code) return { path, type: 'error' };
   return after.facet === 'stat' ? statChange(before, after) : listChange(before, after);
 }
 
-function statChange(before: Reading, after: Reading): ZnodeChange | undefined {
+function statChange(before: FacetReading, after: FacetReading): ZnodeChange | undefined {
   const { path } = after;
   if (sameStat(before.stat, after.stat)) return undefined;
   if (!after.stat) return { path, type: 'deleted' };
@@ -48,7 +48,7 @@ export function isWritten(before: ZnodeStat, after: ZnodeStat): boolean {
   return before.mzxid !== after.mzxid || before.czxid !== after.czxid;
 }
 
-function listChange(before: Reading, after: Reading): ZnodeChange | undefined {
+function listChange(before: FacetReading, after: FacetReading): ZnodeChange | undefined {
   const gone = new Set(before.names);
   const added = (after.names ?? []).filter((name) => !gone.delete(name));
   if (added.length === 0 && gone.size === 0) return undefined;

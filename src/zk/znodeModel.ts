@@ -9,7 +9,7 @@ import { ZkError } from './errors';
 import { emptyFacet, Facets, type HeldFacet } from './facets';
 import { LiveUpdates, type FollowingClient } from './liveUpdates';
 import { DEFAULT_EVENT_RATE } from './rateGuard';
-import { changeBetween, type Facet, type Reading, type ZnodeChange } from './znodeChange';
+import { changeBetween, type Facet, type FacetReading, type ZnodeChange } from './znodeChange';
 
 /** What the model needs of a client. */
 export type ModelClient = FollowingClient &
@@ -247,7 +247,7 @@ export class ZnodeModel implements Disposable {
     if (before.isLoaded) this.record(before, known);
   }
 
-  private record(before: Reading, after: Reading): void {
+  private record(before: FacetReading, after: FacetReading): void {
     const change = changeBetween(before, after);
     if (!change) return;
     this.changes.push(change);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { saidIn } from '../../src/domain/capacity/report/said';
+import { sentencesIn } from '../../src/domain/capacity/report/sentences';
 import { reportOf } from '../../src/domain/capacity/report/report';
 import { SAMPLES, sampleText } from '../unit/capacity/planSupport';
 import { printGoals } from './goals.mjs';
@@ -22,7 +22,7 @@ function milliseconds(act: () => unknown): number {
 it.each(SAMPLES)('the page of a %s plan follows an input that is dragged', (name) => {
   const text = sampleText(name);
   const { details } = reportOf(text);
-  const answer = milliseconds(() => [reportOf(text), saidIn(text)]);
+  const answer = milliseconds(() => [reportOf(text), sentencesIn(text)]);
   printGoals([
     { what: `${name}: the answer, ms of processor time`, value: answer, goal: ANSWER_MS },
     { what: `${name}: the rest, after a pause`, value: milliseconds(() => details?.()) },

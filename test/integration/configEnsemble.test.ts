@@ -5,7 +5,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { PlanFacts } from '../../src/domain/config/facts';
-import type { ConfigFile, Target } from '../../src/domain/config/file';
+import type { ConfigFile, ConfigTarget } from '../../src/domain/config/file';
 import { ALIVE, READY } from '../../src/domain/config/kubernetesProbes';
 import type { LocalPorts } from '../../src/domain/config/local';
 import { merge } from '../../src/domain/config/merge';
@@ -126,7 +126,7 @@ describe('an ensemble of written files', () => {
     root = await mkdtemp(join(tmpdir(), 'zkw-ensemble-'));
     const ports = await portsFor(3);
     const securePorts = await freePorts(3);
-    const targets = new Set<Target>(['zoo', 'dynamic', 'myid', 'java']);
+    const targets = new Set<ConfigTarget>(['zoo', 'dynamic', 'myid', 'java']);
     const hosts = ports.map(() => '127.0.0.1');
     const installation = { hosts, isShared: true };
     const files = filesOf(sampleFacts('queue'), { targets, installation });
@@ -196,7 +196,7 @@ describe('an ensemble of written files', () => {
     const ports = await portsFor(4);
     const none = { client: 0, quorum: 0, election: 0, admin: 0 };
     const localPorts = (at: number): LocalPorts => ports[at] ?? none;
-    const files = filesOf(facts, { targets: new Set<Target>(['local']), localPorts });
+    const files = filesOf(facts, { targets: new Set<ConfigTarget>(['local']), localPorts });
     // On one machine all servers answer; in Kubernetes they follow the plan, here of more of them.
     const asPlanned = (text: string): string => text.replace('leaderServes=yes', 'leaderServes=no');
     await put(
@@ -234,7 +234,7 @@ describe('an ensemble of written files', () => {
     const facts = sampleFacts('cache', { voters: 5 });
     const none = { client: 0, quorum: 0, election: 0, admin: 0 };
     const localPorts = (at: number): LocalPorts => ports[at] ?? none;
-    const files = filesOf(facts, { targets: new Set<Target>(['local']), localPorts });
+    const files = filesOf(facts, { targets: new Set<ConfigTarget>(['local']), localPorts });
     await put(root, files);
     const servers = await Promise.all(
       ports.map((one, at) => server(join(root, `local/server.${at + 1}`), at + 1, one)),
@@ -311,7 +311,7 @@ describe('an ensemble of written files', () => {
     if (first === undefined || second === undefined) throw new Error('no ports');
     const existing = new Map([['zoo.cfg', ownKeys(first)]]);
     const { folder, one } = await stoppedWithData(first);
-    const targets = new Set<Target>(['zoo', 'summary']);
+    const targets = new Set<ConfigTarget>(['zoo', 'summary']);
     const files = filesOf(sampleFacts('queue'), { targets, existing });
     const [, list = ''] = fileOf(files, 'PLAN.md').text.split('```properties');
     const lines = [
@@ -348,7 +348,7 @@ describe('an ensemble of written files', () => {
     const cfg = ownKeys(ports);
     const { folder, one } = await stoppedWithData(ports);
     const existing = new Map([['zoo.cfg', cfg]]);
-    const targets = new Set<Target>(['summary']);
+    const targets = new Set<ConfigTarget>(['summary']);
     const { text } = fileOf(filesOf(sampleFacts('queue'), { targets, existing }), 'PLAN.md');
     expect(text).toContain(
       'Move `version-2/log.*` of its `dataDir` to `version-2` in the new folder',
@@ -368,7 +368,7 @@ describe('an ensemble of written files', () => {
     const limits = 'initLimit=5\nsyncLimit=2\nstandaloneEnabled=false\n';
     const cfg = ownKeys(ports) + limits + list;
     const { folder, one } = await stoppedWithData(ports);
-    const targets = new Set<Target>(['zoo', 'dynamic']);
+    const targets = new Set<ConfigTarget>(['zoo', 'dynamic']);
     const existing = new Map([['zoo.cfg', cfg]]);
     await writeFile(join(folder, 'zoo.cfg'), cfg);
     await put(folder, filesOf(sampleFacts('queue', { voters: 5 }), { targets, existing }));
@@ -381,7 +381,7 @@ describe('an ensemble of written files', () => {
   long('keeps a write when docker-compose.yml grows and servers without it are first', async () => {
     root = await mkdtemp(join(tmpdir(), 'zkw-ensemble-'));
     const ports = await portsFor(5);
-    const targets = new Set<Target>(['compose']);
+    const targets = new Set<ConfigTarget>(['compose']);
     const composed = (voters: number, existing: ReadonlyMap<string, string> = new Map()): string =>
       fileOf(filesOf(sampleFacts('queue', { voters }), { targets, existing }), 'docker-compose.yml')
         .text;

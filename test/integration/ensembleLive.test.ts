@@ -1,9 +1,9 @@
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { calibrate } from '../../src/domain/capacity/live/calibrate';
-import { type Comparison, driftOf } from '../../src/domain/capacity/live/drift';
-import { ENOUGH_WRITES } from '../../src/domain/capacity/live/observation';
+import { calibrate } from '../../src/domain/live/calibrate';
+import { type Comparison, driftOf } from '../../src/domain/live/drift';
+import { ENOUGH_WRITES } from '../../src/domain/live/observation';
 import { readPlan } from '../../src/domain/capacity/plan/document';
 import { isProblems } from '../../src/domain/problem';
 import { ROOT } from '../../src/domain/znode/path';

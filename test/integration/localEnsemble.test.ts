@@ -10,7 +10,7 @@ import { merge } from '../../src/domain/config/merge';
 import type { LocalProcess } from '../../src/ui/plan/local/choice';
 import { byScript } from '../../src/zk/local/programs';
 import { currentServers, readServer } from '../../src/ui/plan/local/setup';
-import { askStanding } from '../../src/zk/local/standing';
+import { askStatus } from '../../src/zk/local/serverStatus';
 import { startLocal } from '../../src/ui/plan/local/startLocal';
 import { newestZxid } from '../../src/ui/plan/local/startOrder';
 import { type Answer, ScriptedUser } from '../fakes/userInput';
@@ -89,7 +89,7 @@ describe('a local ensemble', () => {
     const connectString = await startLocal({
       ui,
       newestZxid,
-      ask: askStanding,
+      ask: askStatus,
       installationAt: byScript,
       setups: [{ kind: 'servers', folder, servers: currentServers(servers) }],
       installations: [byScript(join(root, 'zkServer.sh'))],
@@ -129,8 +129,8 @@ describe('a local ensemble', () => {
   }
 
   async function modes(): Promise<(string | undefined)[]> {
-    const standings = await Promise.all(ports.map(({ client }) => askStanding(client, signal)));
-    return standings.map((standing) => standing?.mode);
+    const statuses = await Promise.all(ports.map(({ client }) => askStatus(client, signal)));
+    return statuses.map((status) => status?.mode);
   }
 
   it('grows around what it has while its first server still runs', async () => {

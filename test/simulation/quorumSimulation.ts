@@ -4,7 +4,7 @@ import { seededRandom } from './random';
 import { type SimulationSetup, withDefaults, withoutWarmUp } from './setup';
 import { type GroupCommitInput } from '../../src/domain/capacity/ensemble/groupCommit';
 import { onDisk, poissonArrivals, type SimulatedLog } from './logSimulation';
-import { majority } from '../../src/domain/capacity/ensemble/quorum';
+import { majority } from '../../src/domain/quorum';
 
 /** `maxBatchSize` of ZooKeeper: transactions that one fsync covers at most. */
 export const MAX_BATCH = 1000;

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import { Bases, type Shower } from '../../src/ui/fs/bases';
+import { Bases, type OpenDocument } from '../../src/ui/fs/bases';
 import type { Memento } from '../../src/ui/memento';
 
 const URI = 'zk://local/a';
@@ -7,8 +7,8 @@ const [first, second] = [
   { czxid: 1n, version: 0 },
   { czxid: 1n, version: 1 },
 ];
-const clean = (text: string): Shower => ({ isDirty: false, getText: () => text });
-const dirty = (text: string): Shower => ({ isDirty: true, getText: () => text });
+const clean = (text: string): OpenDocument => ({ isDirty: false, getText: () => text });
+const dirty = (text: string): OpenDocument => ({ isDirty: true, getText: () => text });
 
 class Memory implements Memento {
   private readonly values = new Map<string, string>();

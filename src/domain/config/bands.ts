@@ -1,9 +1,14 @@
 import { SNAPSHOT_ENTRY } from '../capacity/ensemble/files';
 import { outstandingPerServer } from '../capacity/ensemble/limits';
-import { majority } from '../capacity/ensemble/quorum';
-import { LEAST_RATE, LOAD, STATE } from '../capacity/live/driftOfNumbers';
+import { majority } from '../quorum';
 import { bytes, ms, short } from '../numbers';
 import { because, heapMiB, isPlannedAlone, type PlanFacts } from './facts';
+
+/** Reality may exceed the planned load by half, and planned state by a fifth, before it is news. */
+export const LOAD = 1.5;
+export const STATE = 1.2;
+/** Rates below this are never news: plans of tiny loads would drift at each restart. */
+export const LEAST_RATE = 10;
 
 /** A measured quantity and where the plan ends. */
 export interface Band {

@@ -1,4 +1,4 @@
-import { isIpAddress } from '../membership/address';
+import { isIpAddress } from '../address';
 
 /**
  * How to make certificates with openssl alone, in Markdown. That of a client names no server, so that

@@ -12,7 +12,7 @@ import { openFilesReason, processMiB, processReason, type PlanFacts } from './fa
 import type { ConfigFile } from './file';
 import { isStandalone, type PlannedServer, planServers } from './servers';
 import { reason, yamlText } from './text';
-import { type Written, writtenStep } from './written';
+import { type WriteResult, writtenStep } from './writeResult';
 import { planLine } from './zooCfg';
 import { stepReasons, voterStep } from './voterStep';
 import { METRICS_PORT } from './zooKeys';
@@ -26,7 +26,7 @@ const PATH = 'docker-compose.yml';
 export function compose(
   facts: PlanFacts,
   { planFile, name, existing }: ContainerOptions,
-): Written | Problem[] {
+): WriteResult | Problem[] {
   const known = containerServers(PATH, existing, { list: 'settings', ids: 'services' });
   if (isProblems(known)) return known;
   const { voters, observers } = facts.computed.shape.shape;

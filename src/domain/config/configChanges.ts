@@ -1,15 +1,15 @@
 import { isProblems, type Problem } from '../problem';
 import { changesOf, type FileChange } from './changes';
-import type { Existing } from './existing';
+import type { ExistingFiles } from './existing';
 import type { PlanFacts } from './facts';
-import type { Target } from './file';
+import type { ConfigTarget } from './file';
 import { KEEPER_FILE } from './keeper';
 import { listFile } from './serverList';
 import { configFiles, LISTED, type WriteOptions } from './write';
-import type { WriteNote } from './written';
+import type { WriteNote } from './writeResult';
 
 /** Files that name servers or the heap, with the targets that go by them. */
-const SOURCES: readonly (readonly [path: string, targets: readonly Target[]])[] = [
+const SOURCES: readonly (readonly [path: string, targets: readonly ConfigTarget[]])[] = [
   ['zoo.cfg', [...LISTED, 'systemd']],
   ['java.env', ['java', 'compose', 'kubernetes', 'systemd']],
   [KEEPER_FILE, ['keeper']],
@@ -29,9 +29,9 @@ export interface ConfigChanges {
 export async function configChanges(
   facts: PlanFacts,
   options: Omit<WriteOptions, 'existing'>,
-  read: (paths: readonly string[]) => Promise<Existing>,
+  read: (paths: readonly string[]) => Promise<ExistingFiles>,
 ): Promise<ConfigChanges | Problem[]> {
-  const isFor = (targets: readonly Target[]): boolean =>
+  const isFor = (targets: readonly ConfigTarget[]): boolean =>
     targets.some((one) => options.targets.has(one));
   const existing = new Map<string, string>();
   const asked = new Set<string>();

@@ -1,7 +1,7 @@
 import { piecesOf } from './blocks';
 
 /** Texts of the files that are there, by path. */
-export type Existing = ReadonlyMap<string, string>;
+export type ExistingFiles = ReadonlyMap<string, string>;
 
 /** Our blocks in a file with marks, by name; none where the file is not ours. */
 export function ownBlocks(text = ''): ReadonlyMap<string, string> {

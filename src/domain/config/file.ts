@@ -17,7 +17,7 @@ export type Merge =
       /** Whether the blocks may follow a text that has none; otherwise the file is not ours. */
       readonly appends: boolean;
       /** What a person may set inside of the blocks. */
-      readonly keeps?: readonly Kept[];
+      readonly keeps?: readonly PreservedPart[];
     }
   /** By member, and by item in lists: members, panels, variables, queries and tags of others stay. */
   | { readonly kind: 'json' }
@@ -25,7 +25,7 @@ export type Merge =
   | { readonly kind: 'whole' };
 
 /** A part of one line that is only a start: what the file has there stays. */
-export interface Kept {
+export interface PreservedPart {
   /** The line above it, without its indent. */
   readonly below: string;
   /** Matches the line; its group is the part. */
@@ -63,16 +63,22 @@ export const TARGETS = [
  * What can be written. `metrics` is no file: it turns on the Prometheus provider in `zoo.cfg`,
  * without which a build that lacks it (Debian's 3.8) would not start.
  */
-export type Target = (typeof TARGETS)[number];
+export type ConfigTarget = (typeof TARGETS)[number];
 
-export const isTarget = (text: string): text is Target =>
+export const isTarget = (text: string): text is ConfigTarget =>
   (TARGETS as readonly string[]).includes(text);
 
 /** What servers need, and the reasons: written unless something else is chosen. */
-export const SERVER_TARGETS: readonly Target[] = ['zoo', 'dynamic', 'myid', 'java', 'summary'];
+export const SERVER_TARGETS: readonly ConfigTarget[] = [
+  'zoo',
+  'dynamic',
+  'myid',
+  'java',
+  'summary',
+];
 
 /** The same for the uses of a plan: ClickHouse's manual recommends its own Keeper. */
-export function targetsFor(uses: Readonly<Record<string, unknown>>): readonly Target[] {
+export function targetsFor(uses: Readonly<Record<string, unknown>>): readonly ConfigTarget[] {
   const said = Object.keys(uses).filter((name) => uses[name] !== undefined);
   return said.join() === 'clickhouse' ? ['keeper', 'summary'] : SERVER_TARGETS;
 }

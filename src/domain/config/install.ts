@@ -1,6 +1,6 @@
 import { certificates } from './certificates';
 import type { PlanFacts } from './facts';
-import type { Target } from './file';
+import type { ConfigTarget } from './file';
 import { DATA_DIR, LOG_DIR } from './hostKeys';
 import { hostText } from './serverLine';
 import { isStandalone, type PlannedServer, PORTS } from './servers';
@@ -13,7 +13,7 @@ import { leaderServes, maxBufferFlag } from './zooKeys';
 
 export interface InstallOptions {
   /** What is written beside. */
-  readonly targets: ReadonlySet<Target>;
+  readonly targets: ReadonlySet<ConfigTarget>;
   /** Of the ensemble. */
   readonly name: string;
   /** The file with the list, beside `zoo.cfg`. */

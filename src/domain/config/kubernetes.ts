@@ -16,7 +16,7 @@ import { type PodSet, statefulSet } from './kubernetesStatefulSet';
 import { reason } from './text';
 import { tlsKeys } from './tls';
 import { stepReasons, voterStep } from './voterStep';
-import { type Written, writtenStep } from './written';
+import { type WriteResult, writtenStep } from './writeResult';
 import { planLine } from './zooCfg';
 import { leaderServes } from './zooKeys';
 
@@ -33,7 +33,7 @@ const FIRST_OBSERVER = 101;
 export function kubernetes(
   facts: PlanFacts,
   { name, planFile, existing, hasTls }: ContainerOptions & { readonly hasTls: boolean },
-): Written | Problem[] {
+): WriteResult | Problem[] {
   const known = containerServers(PATH, existing, { list: VOTERS });
   if (isProblems(known)) return known;
   const { voters, observers } = facts.computed.shape.shape;

@@ -1,5 +1,5 @@
 import { piecesOf } from './blocks';
-import type { Kept, Merge } from './file';
+import type { PreservedPart, Merge } from './file';
 import { endLine } from './text';
 
 /**
@@ -31,7 +31,7 @@ export function mergeBlocks(
 function withKept(
   lines: readonly string[],
   old: readonly string[],
-  { below, part }: Kept,
+  { below, part }: PreservedPart,
 ): readonly string[] {
   const [at, was] = [lines, old].map((some) => some.findIndex((one) => one.trim() === below) + 1);
   if (!at || !was) return lines;

@@ -4,7 +4,7 @@ import { type CfgEntry, MAX_CFG_LENGTH, parseZooCfg } from './zooCfgParse';
 import { PLAN_KEYS } from './zooKeys';
 
 /** An entry of what is written, with its comments. */
-interface Written {
+interface KeyEntry {
   readonly key: string;
   readonly value: string;
   readonly comments: readonly string[];
@@ -76,10 +76,10 @@ export function mergeKeys(
 /** Reasons at the top that belong to no key. */
 const HEADER = /^(?:# \[plan\] .*\n)+(?=\n)/;
 
-const isKept = (entry: CfgEntry, fresh: Written, keeps: readonly string[]): boolean =>
+const isKept = (entry: CfgEntry, fresh: KeyEntry, keeps: readonly string[]): boolean =>
   entry.value === fresh.value || keeps.includes(entry.key);
 
-function appended(lines: readonly string[], missing: readonly Written[]): string {
+function appended(lines: readonly string[], missing: readonly KeyEntry[]): string {
   if (missing.length === 0) return lines.join('\n');
   const start = endLine(lines.join('\n'));
   return (
@@ -87,7 +87,7 @@ function appended(lines: readonly string[], missing: readonly Written[]): string
   );
 }
 
-function entriesOf(text: string): Written[] {
+function entriesOf(text: string): KeyEntry[] {
   const lines = text.split('\n');
   return parseZooCfg(text).entries.map(({ key, value, line }) => {
     let first = line;

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { startsAnew } from './voterStep';
-import type { WriteNote } from './written';
+import type { WriteNote } from './writeResult';
 
 /** What must be known before the files are applied. */
 export function noteText(note: WriteNote): string {

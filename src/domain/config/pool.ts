@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { Problem } from '../problem';
-import { parseAddress } from '../membership/address';
+import { parseAddress } from '../address';
 import { createPlacement, isProblems } from '../placement/createPlacement';
 import type { Options, Server } from '../placement/types';
 import {

@@ -1,9 +1,9 @@
 import { poolUse } from '../capacity/plan/inputFields';
-import { parseAddress } from '../membership/address';
+import { parseAddress } from '../address';
 import type { Server } from '../placement/types';
 import { block } from './blocks';
 import type { PlanFacts } from './facts';
-import type { ConfigFile, Kept } from './file';
+import type { ConfigFile, PreservedPart } from './file';
 import { poolConfig, poolProgramOf } from './pool';
 import { HAPROXY_KEYS, NGINX_KEYS } from './poolWriters';
 import { isProblems } from '../problem';
@@ -84,7 +84,7 @@ function hints(facts: PlanFacts, text: string): string[] {
 }
 
 /** What the keys are, in HAProxy and nginx. */
-const KEYS: readonly Kept[] = [
+const KEYS: readonly PreservedPart[] = [
   { below: HAPROXY_KEYS, part: /^\s*balance (.+)$/ },
   { below: NGINX_KEYS, part: /^\s*hash (\S.*?)(?: consistent)?;$/ },
 ];

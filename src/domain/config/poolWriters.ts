@@ -1,4 +1,4 @@
-import { isIpAddress, splitAddress } from '../membership/address';
+import { isIpAddress, splitAddress } from '../address';
 import { isUp, membersOf } from '../placement/members';
 import { plainAddress } from '../placement/presets/twemproxy';
 import type { Options, Server } from '../placement/types';

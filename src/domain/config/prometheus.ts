@@ -1,7 +1,7 @@
 import { type Band, limitText, loadBands, stateBands } from './bands';
 import { block } from './blocks';
 import type { PlanFacts } from './facts';
-import type { ConfigFile, Kept } from './file';
+import type { ConfigFile, PreservedPart } from './file';
 import { reason, yamlText } from './text';
 import { planLine } from './zooCfg';
 
@@ -36,7 +36,10 @@ export function prometheusRules(
 }
 
 /** The mount point is the machine's, and no plan knows it. */
-const DISK_EXPRESSION: Kept = { below: '- alert: ZooKeeperDiskFull', part: /^\s*expr:(.*)$/ };
+const DISK_EXPRESSION: PreservedPart = {
+  below: '- alert: ZooKeeperDiskFull',
+  part: /^\s*expr:(.*)$/,
+};
 
 /** PromQL with the matchers of one job. */
 export const measureOf = ({ measure }: Band, name: string): string =>

@@ -1,4 +1,4 @@
-import { majority } from '../capacity/ensemble/quorum';
+import { majority } from '../quorum';
 import { hostText, type ServerLine } from './serverLine';
 import type { PlannedServer } from './servers';
 import { items, markdownText } from './text';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { type Problem, problem } from '../problem';
-import type { Existing } from './existing';
+import type { ExistingFiles } from './existing';
 import {
   isAnyAddress,
   isServerKey,
@@ -42,7 +42,7 @@ export function listFile(zooCfg: string | undefined): string | undefined {
 }
 
 /** Reads the list; fails for what can't be read, since it would be lost with what is written. */
-export function serverList(existing: Existing): ServerList | Problem[] {
+export function serverList(existing: ExistingFiles): ServerList | Problem[] {
   const text = existing.get('zoo.cfg');
   const cfg = parseZooCfg(text ?? '');
   const named = listFile(text);
@@ -124,13 +124,13 @@ const notBeside = (): Problem[] => [
 
 /** A new server gets no client port of its own where `zoo.cfg` decides for all of them. */
 function lineIn(cfg: ZooCfg) {
-  const isSaid = cfg.values.has('clientPort') || cfg.values.has('secureClientPort');
+  const isSet = cfg.values.has('clientPort') || cfg.values.has('secureClientPort');
   const { client: clientPort, quorum: quorumPort, election: electionPort } = PORTS;
   return {
     host: '',
     role: 'participant' as const,
     quorumPort,
     electionPort,
-    ...(isSaid ? {} : { clientPort }),
+    ...(isSet ? {} : { clientPort }),
   };
 }

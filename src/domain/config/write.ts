@@ -1,9 +1,9 @@
 import { isProblems, type Problem } from '../problem';
 import { inEnglish } from '../language';
 import { compose } from './compose';
-import type { Existing } from './existing';
+import type { ExistingFiles } from './existing';
 import type { PlanFacts } from './facts';
-import type { Target } from './file';
+import type { ConfigTarget } from './file';
 import { grafanaDashboard } from './grafana';
 import { javaEnv, ownHeapMiB } from './javaEnv';
 import { kubernetes } from './kubernetes';
@@ -25,17 +25,17 @@ import {
 import { summary } from './summary';
 import { systemd } from './systemd';
 import { hasTlsKeys } from './tls';
-import { type WriteNote, written, type Written } from './written';
+import { type WriteNote, written, type WriteResult } from './writeResult';
 import { myids, zooCfg, zooCfgDynamic } from './zooCfg';
 
 export interface WriteOptions {
-  readonly targets: ReadonlySet<Target>;
+  readonly targets: ReadonlySet<ConfigTarget>;
   /** File name of the plan, as the files call it. */
   readonly planFile: string;
   /** Name of the ensemble (`isName`): of objects, units, projects and jobs. */
   readonly name: string;
   /** What is there already; it names servers, which keep their places. */
-  readonly existing: Existing;
+  readonly existing: ExistingFiles;
   readonly installation?: Installation | undefined;
   readonly localPorts?: (at: number) => LocalPorts;
 }
@@ -44,13 +44,13 @@ export interface WriteOptions {
  * All files of a plan for these targets, or why none can be written. Equal arguments give equal files
  * in any language, if the facts are in English.
  */
-export const configFiles = (facts: PlanFacts, options: WriteOptions): Written | Problem[] =>
+export const configFiles = (facts: PlanFacts, options: WriteOptions): WriteResult | Problem[] =>
   inEnglish(() => {
     const ownHeap = ownHeapMiB(options.existing.get('java.env'));
     return filesOf({ ...facts, ownHeap }, options);
   });
 
-function filesOf(facts: PlanFacts, options: WriteOptions): Written | Problem[] {
+function filesOf(facts: PlanFacts, options: WriteOptions): WriteResult | Problem[] {
   const { existing, planFile, name, localPorts, installation = PRIVATE } = options;
   const usesList = LISTED.some((target) => options.targets.has(target));
   const list = serverList(usesList ? existing : new Map());
@@ -70,7 +70,7 @@ function filesOf(facts: PlanFacts, options: WriteOptions): Written | Problem[] {
   const dynamicFile = dynamicFileOf(list, servers, options.targets);
   const zoo = { planFile, dynamicFile, list, existing: existing.get('zoo.cfg') };
   const containers = (path: string) => ({ planFile, name, existing: existing.get(path) });
-  const writers: Record<Target, () => Written | Problem[]> = {
+  const writers: Record<ConfigTarget, () => WriteResult | Problem[]> = {
     zoo: () =>
       written(
         zooCfg(facts, servers, { ...zoo, hasMetrics: options.targets.has('metrics'), hasTls }),
@@ -125,7 +125,7 @@ function filesOf(facts: PlanFacts, options: WriteOptions): Written | Problem[] {
   const parts = [...targets].map((target) => writers[target]());
   const problems = parts.filter(isProblems).flat();
   if (problems.length > 0) return problems;
-  const done = parts.filter((part): part is Written => !isProblems(part));
+  const done = parts.filter((part): part is WriteResult => !isProblems(part));
   return {
     files: done.flatMap(({ files }) => files),
     notes: [...listNotes, ...done.flatMap(({ notes }) => notes)],
@@ -148,12 +148,19 @@ const changeNotes = (
 const PRIVATE: Installation = { hosts: [], isShared: false };
 
 /** Targets with servers by the ids and addresses of `zoo.cfg`. */
-export const LISTED: readonly Target[] = ['zoo', 'dynamic', 'myid', 'summary', 'local', 'keeper'];
+export const LISTED: readonly ConfigTarget[] = [
+  'zoo',
+  'dynamic',
+  'myid',
+  'summary',
+  'local',
+  'keeper',
+];
 
 function dynamicFileOf(
   { isDynamic, isFixed, dynamicFile }: ServerList,
   servers: readonly PlannedServer[],
-  targets: ReadonlySet<Target>,
+  targets: ReadonlySet<ConfigTarget>,
 ): string | undefined {
   const hasFile = isDynamic || (targets.has('dynamic') && !isFixed);
   return hasFile && (isFixed || !isStandalone(servers)) ? dynamicFile : undefined;

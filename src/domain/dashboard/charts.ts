@@ -36,13 +36,16 @@ export const CHART_UNITS: Readonly<Record<ChartId, Unit>> = {
   elections: '1',
 };
 
-type Pick = (sample: ServerSample, window: ServerWindow | undefined) => number | undefined;
+type SampleSelector = (
+  sample: ServerSample,
+  window: ServerWindow | undefined,
+) => number | undefined;
 
 const seconds = (ms: number | undefined): number | undefined =>
   ms === undefined ? undefined : ms / 1000;
 
 /** What a chart shows of one server: means and rates over the window, or what is so at its end. */
-const VALUES: Readonly<Record<ChartId, Pick>> = {
+const VALUES: Readonly<Record<ChartId, SampleSelector>> = {
   writes: (_, window) => window?.writes,
   reads: (_, window) => window?.reads,
   writeTime: (_, window) => seconds(window?.writeMs),

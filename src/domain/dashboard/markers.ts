@@ -30,13 +30,13 @@ const isComparable = ({ sample: was }: Reading, { sample: is }: Reading): boolea
   (was.configured === undefined) === (is.configured === undefined);
 
 type WithoutTime<M> = M extends unknown ? Omit<M, 'at'> : never;
-type Bare = WithoutTime<Marker>;
+type UntimedMarker = WithoutTime<Marker>;
 
 /**
  * A server alone has no quorum to lose: that it does not answer says all. Where nobody answers, the
  * quorum may be as it was and this machine without a network.
  */
-function quorumMarkers(before: Reading, after: Reading): Bare[] {
+function quorumMarkers(before: Reading, after: Reading): UntimedMarker[] {
   const [was, is] = [quorumOf(before.sample), quorumOf(after.sample)];
   if (was.hasQuorum === is.hasQuorum || Math.min(was.voters, is.voters) < 2) return [];
   if ([before, after].some(isSilent)) return [];
@@ -44,18 +44,18 @@ function quorumMarkers(before: Reading, after: Reading): Bare[] {
 }
 
 const isSilent = ({ sample }: Reading): boolean =>
-  sample.members.every((member) => standingOf(member) === 'unreachable');
+  sample.members.every((member) => statusOf(member) === 'unreachable');
 
-type Standing = 'serves' | 'notServing' | 'unreachable';
+type ServerStatus = 'serves' | 'notServing' | 'unreachable';
 
-const standingOf = (member: MemberSample): Standing => {
+const statusOf = (member: MemberSample): ServerStatus => {
   const role = roleOf(member);
   if (role === 'unreachable' || role === 'notAsked') return 'unreachable';
   return role === 'notServing' || role === 'read-only' ? 'notServing' : 'serves';
 };
 
-function standingMarkers(was: MemberSample, is: MemberSample): Bare[] {
-  const [before, after] = [standingOf(was), standingOf(is)];
+function statusMarkers(was: MemberSample, is: MemberSample): UntimedMarker[] {
+  const [before, after] = [statusOf(was), statusOf(is)];
   const server = is.address;
   if (before === after) return [];
   if (after === 'unreachable') return [{ kind: 'lost', server }];
@@ -63,19 +63,19 @@ function standingMarkers(was: MemberSample, is: MemberSample): Bare[] {
   return [{ kind: before === 'unreachable' ? 'back' : 'serves', server }];
 }
 
-function leaderMarkers(before: Reading, after: Reading): Bare[] {
+function leaderMarkers(before: Reading, after: Reading): UntimedMarker[] {
   const [was, is] = [leaderOf(before.sample), leaderOf(after.sample)];
   if (is !== undefined && is !== was) return [{ kind: 'leader', from: was, to: is }];
   return after.window?.epochChanged === true ? [{ kind: 'epoch' }] : [];
 }
 
-function serverMarkers(before: Reading, after: Reading): Bare[] {
-  const markers: Bare[] = [];
+function serverMarkers(before: Reading, after: Reading): UntimedMarker[] {
+  const markers: UntimedMarker[] = [];
   for (const member of after.sample.members) {
     const server = member.address;
     const was = memberAt(before.sample, server);
     if (was === undefined) markers.push({ kind: 'joined', server });
-    else markers.push(...standingMarkers(was, member));
+    else markers.push(...statusMarkers(was, member));
     const brokenBy = after.window?.servers.get(server)?.brokenBy;
     // That a server serves anew under a new leader is said already.
     if (brokenBy === 'reset' || brokenBy === 'restarted') markers.push({ kind: brokenBy, server });

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { addressOf } from './address';
+import { addressOf } from '../address';
 import { field, readObject, textField, type JsonObject } from './json';
 import { type ChildInput, type Draft, type MemberState } from './member';
 

@@ -1,5 +1,5 @@
 import { type ZPath } from '../znode/path';
-import { parseAddress } from './address';
+import { parseAddress } from '../address';
 import { isCuratorInstance } from './curator';
 import { hasAddress } from './generic';
 import { HBASE_NAME } from './hbase';
@@ -21,7 +21,7 @@ interface Rule {
 
 /** At most this part of the children may have other names: a list is not spoilt by one stray. */
 const STRAY_SHARE = 0.1;
-/** A layout shows in its first children. */
+/** A format shows in its first children. */
 const MAX_LOOKED_AT = 200;
 const MAX_DATA_LOOKED_AT = 5;
 const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { decodeUtf8 } from '../textCoding';
 import { ROOT } from '../znode/path';
-import { addressOf, parseAddress } from './address';
+import { addressOf, parseAddress } from '../address';
 import { field, readObject, type JsonObject } from './json';
 import { type ChildInput, type ChildParser, type Draft, type MemberState } from './member';
 

@@ -1,4 +1,4 @@
-/** All layouts that membership can have, in the order in which they are offered. */
+/** All formats that membership can have, in the order in which they are offered. */
 export const KINDS = [
   ...(['addressNames', 'json', 'curator', 'dubbo', 'sofaRpc', 'serverset', 'kafka'] as const),
   ...(['solrLiveNodes', 'solrState', 'codisGroup', 'codisProxy', 'hbase', 'helix'] as const),

@@ -33,7 +33,7 @@ export interface Membership {
   readonly problems: MemberProblem[];
 }
 
-interface Found {
+interface ParsedChild {
   readonly child: ChildInput;
   readonly draft: Draft;
 }
@@ -85,7 +85,7 @@ export function parseMembers(
 /** Of a Dubbo provider that says none: beside those that do, 1 would be a hundredth of its part. */
 const DUBBO_WEIGHT = 100;
 
-function withWeights(kind: MembershipKind, found: readonly Found[]): readonly Found[] {
+function withWeights(kind: MembershipKind, found: readonly ParsedChild[]): readonly ParsedChild[] {
   if (kind !== 'dubbo' || found.every(({ draft }) => draft.weight === undefined)) return found;
   return found.map(({ child, draft }) => ({
     child,
@@ -94,7 +94,7 @@ function withWeights(kind: MembershipKind, found: readonly Found[]): readonly Fo
 }
 
 /** A name that servers at several addresses have is that of their service. */
-function withOwnNames(found: readonly Found[]): Found[] {
+function withOwnNames(found: readonly ParsedChild[]): ParsedChild[] {
   const addresses = new Map<string | undefined, string>();
   const shared = new Set<string | undefined>();
   for (const { draft } of found) {
@@ -123,7 +123,7 @@ function withUsableIds(members: readonly Member[], report: Report): Member[] {
   });
 }
 
-function parseEach(parse: ChildParser, input: MembershipInput, report: Report): Found[] {
+function parseEach(parse: ChildParser, input: MembershipInput, report: Report): ParsedChild[] {
   return input.children.flatMap((child) => {
     const result = parse(child, input);
     if (typeof result === 'string') {

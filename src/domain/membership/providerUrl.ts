@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { addressOf } from './address';
+import { addressOf } from '../address';
 import { type ChildInput, type Draft } from './member';
 
 /** Real names are below 4 KiB; the server bounds names by its packets only. */

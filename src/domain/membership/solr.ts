@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { parseAddress } from './address';
+import { parseAddress } from '../address';
 import { field, isObject, readObject, textField } from './json';
 import { type ChildInput, type Draft } from './member';
 

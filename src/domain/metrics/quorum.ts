@@ -1,4 +1,4 @@
-import { majority } from '../capacity/ensemble/quorum';
+import { majority } from '../quorum';
 import { type EnsembleSample, type Member, roleOf, sampleOf } from './ensembleSample';
 import { type GroupQuorum, groupQuorum } from './voteGroups';
 

@@ -1,4 +1,4 @@
-import { majority } from '../capacity/ensemble/quorum';
+import { majority } from '../quorum';
 import { isVoteKey } from '../config/serverLine';
 
 /** `group.N` and `weight.N` of a dynamic configuration (ZooKeeper's QuorumHierarchical). */

@@ -103,7 +103,7 @@ function* fitsOf(preset: Preset, servers: readonly Server[], search: Search): Ge
   for (const options of combinations(others, search)) {
     const placement = createPlacement(preset.id, servers, options);
     if (isProblems(placement)) continue;
-    if (placement.layout.kind === 'ring' && preset.virtualNodes !== undefined) {
+    if (placement.division.kind === 'ring' && preset.virtualNodes !== undefined) {
       yield fittingSizes(definition, placement, search.keys, search.size).flatMap((range) =>
         sizeFit(placement, options, range),
       );
@@ -124,7 +124,7 @@ function keyFits(
   all: readonly Options[],
   seen: readonly SeenOwner[],
 ): Fit[] {
-  const { preset, servers, layout } = placement;
+  const { preset, servers, division } = placement;
   const members = membersOf(servers);
   const up = members.filter(({ server }) => isUp(server));
   const groups = new Map<string, Options[]>();
@@ -135,7 +135,7 @@ function keyFits(
     const hash = hasher(rules);
     const isOwner = ({ key, owners }: SeenOwner): boolean => {
       const [hi = 0, lo = 0] = hash(key);
-      return owners.includes(rules.override?.(key) ?? layout.find(hi, lo));
+      return owners.includes(rules.override?.(key) ?? division.find(hi, lo));
     };
     if (!seen.every(isOwner)) continue;
     // A single server has all keys, however they are hashed.

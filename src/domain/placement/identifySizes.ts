@@ -1,5 +1,5 @@
 import type { SeenOwner } from './identify';
-import { newSink, type Member } from './layout/points';
+import { newSink, type Member } from './division/points';
 import { isUp, membersOf } from './members';
 import type { Definition, Rules } from './presets/rules';
 import type { Placement } from './types';

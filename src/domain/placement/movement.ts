@@ -1,5 +1,5 @@
 import { encodeUtf8 } from '../textCoding';
-import { flowBetween } from './layout/flow';
+import { flowBetween } from './division/flow';
 import { nameIn } from './members';
 import { sameServers, type SameServers } from './sameServers';
 import type { HashedKeys, Placement, Server } from './types';
@@ -31,7 +31,7 @@ export function movement(before: Placement, after: Placement, take?: TakeFlow): 
   const same = sameServers(before, after);
   const flow =
     before.hashName === after.hashName && before.decidesByHash && after.decidesByHash
-      ? flowBetween(before.layout, after.layout, (owner) => same.after[owner] ?? -1)
+      ? flowBetween(before.division, after.division, (owner) => same.after[owner] ?? -1)
       : undefined;
   if (flow === undefined) {
     const keys = Array.from({ length: SAMPLE }, (_, i) => encodeUtf8(`sample:${i}`));

@@ -7,14 +7,14 @@ import { hashedName, plainAddress } from './presets/twemproxy';
 import { sameServers } from './sameServers';
 import type { Placement, Server } from './types';
 
-/** What of a movement could be spared: its part of the hash space, 0 to 1, why it moves, and the cure. */
+/** What of a movement could be spared: its part of the hash space, 0 to 1, why it moves, and the fix. */
 export interface Needless {
   readonly share: number;
   readonly cause: string;
-  readonly cure: string;
+  readonly fix: string;
 }
 
-type Cure = Omit<Needless, 'share'> & {
+type NeedlessMoveFix = Omit<Needless, 'share'> & {
   /** What moves with it. */
   readonly moved: number;
 };
@@ -36,15 +36,15 @@ export function needlessMovement(
   moved: number,
 ): Needless | undefined {
   if (before.preset.id !== after.preset.id) return undefined;
-  const cures = [keptIds, keptSize, keptNames, consistent].flatMap(
-    (cure) => cure(before, after) ?? [],
+  const fixes = [keptIds, keptSize, keptNames, consistent].flatMap(
+    (fix) => fix(before, after) ?? [],
   );
-  const [best] = cures.sort((a, b) => a.moved - b.moved);
+  const [best] = fixes.sort((a, b) => a.moved - b.moved);
   if (best === undefined || moved - best.moved < LEAST) return undefined;
-  return { share: moved - best.moved, cause: best.cause, cure: best.cure };
+  return { share: moved - best.moved, cause: best.cause, fix: best.fix };
 }
 
-function keptIds(before: Placement, after: Placement): Cure | undefined {
+function keptIds(before: Placement, after: Placement): NeedlessMoveFix | undefined {
   if (after.preset.id !== 'haproxy-consistent') return undefined;
   const servers = withIdsOf(before.servers, after.servers);
   const kept = after.withServers(servers);
@@ -55,12 +55,12 @@ function keptIds(before: Placement, after: Placement): Cure | undefined {
     cause: l10n.t(
       'HAProxy hashes server ids, and numbers servers without an id by their position.',
     ),
-    cure: l10n.t('Specify the ids they had before: {0}.', listed(ids)),
+    fix: l10n.t('Specify the ids they had before: {0}.', listed(ids)),
   };
 }
 
 /** Envoy and gRPC divide a ring of a given size, so that the points of each change with their number. */
-function keptSize(before: Placement, after: Placement): Cure | undefined {
+function keptSize(before: Placement, after: Placement): NeedlessMoveFix | undefined {
   const { id, virtualNodes: name = '' } = after.preset;
   const size = before.options[name];
   if (!id.endsWith('ring-hash') || typeof size !== 'number') return undefined;
@@ -75,12 +75,12 @@ function keptSize(before: Placement, after: Placement): Cure | undefined {
       'All servers share {0}, so each gets different points when the number of servers changes.',
       name,
     ),
-    cure: l10n.t('Change {0} to {1} at the same time.', name, fitting),
+    fix: l10n.t('Change {0} to {1} at the same time.', name, fitting),
   };
 }
 
 /** A server that takes the place of another one can take its keys, too, and no others. */
-function keptNames(before: Placement, after: Placement): Cure | undefined {
+function keptNames(before: Placement, after: Placement): NeedlessMoveFix | undefined {
   if (!after.preset.id.startsWith('twemproxy')) return undefined;
   const same = sameServers(before, after);
   const stayed = new Set(same.after);
@@ -107,11 +107,11 @@ function keptNames(before: Placement, after: Placement): Cure | undefined {
   return {
     moved: movement(before, named).moved + taken,
     cause: l10n.t('twemproxy hashes the address of a server that has no name.'),
-    cure: l10n.t('Give new servers the names of those that they replace: {0}.', listed(lines)),
+    fix: l10n.t('Give new servers the names of those that they replace: {0}.', listed(lines)),
   };
 }
 
-function consistent(before: Placement, after: Placement): Cure | undefined {
+function consistent(before: Placement, after: Placement): NeedlessMoveFix | undefined {
   const preset = findPreset(CONSISTENT[after.preset.id] ?? '');
   if (preset === undefined) return undefined;
   const [from, to] = [before, after].map(({ servers }) => createPlacement(preset.id, servers));
@@ -119,7 +119,7 @@ function consistent(before: Placement, after: Placement): Cure | undefined {
   return {
     moved: movement(from, to).moved,
     cause: l10n.t('{0} redistributes all keys when servers change.', after.preset.title),
-    cure: l10n.t('Use {0}: nearly all keys move once, but few after that.', preset.title),
+    fix: l10n.t('Use {0}: nearly all keys move once, but few after that.', preset.title),
   };
 }
 

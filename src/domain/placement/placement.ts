@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import type { Problem } from '../problem';
 import { decidingPoint, explainKey } from './explain';
-import type { Layout } from './layout/layout';
-import { buildPoints, mergePoints, type Member, type Points } from './layout/points';
-import { RingLayout } from './layout/ring';
-import { pick, sortedOrder } from './layout/sort';
+import type { Division } from './division/division';
+import { buildPoints, mergePoints, type Member, type Points } from './division/points';
+import { HashRing } from './division/ring';
+import { pick, sortedOrder } from './division/sort';
 import { isUp, membersOf, nameIn } from './members';
 import type { Definition, Rules } from './presets/rules';
 import type {
@@ -21,7 +21,7 @@ import type {
 import { MAX_POINTS, serverProblems } from './validate';
 import { warningsFor } from './warnings';
 
-/** A placement from checked input. Problems are left that only the layout can find, such as its size. */
+/** A placement from checked input. Problems are left that only the division can find, such as its size. */
 export function newPlacement(
   definition: Definition,
   servers: readonly Server[],
@@ -33,10 +33,10 @@ export function newPlacement(
   const members = all.filter(({ server }) => isUp(server));
   const rules = definition.rules({ options, all, members, assignment });
   if (Array.isArray(rules)) return rules;
-  if (rules.space.kind === 'layout') {
-    const layout = rules.space.build(members);
-    if (Array.isArray(layout)) return layout;
-    return new PlacedKeys(definition, servers, options, assignment, rules, layout, members, []);
+  if (rules.space.kind === 'division') {
+    const division = rules.space.build(members);
+    if (Array.isArray(division)) return division;
+    return new PlacedKeys(definition, servers, options, assignment, rules, division, members, []);
   }
   const { points: pointRules } = rules.space;
   const counts = pointRules.counts(members);
@@ -55,8 +55,8 @@ export function newPlacement(
   }
   const points =
     previous?.movedPoints(rules, members, counts) ?? buildPoints(pointRules, members, counts);
-  const layout = new RingLayout(points, pointRules.search, rules.key.range);
-  return new PlacedKeys(definition, servers, options, assignment, rules, layout, members, counts);
+  const division = new HashRing(points, pointRules.search, rules.key.range);
+  return new PlacedKeys(definition, servers, options, assignment, rules, division, members, counts);
 }
 
 /** Keys among servers. Made by `createPlacement`. */
@@ -72,7 +72,7 @@ export class PlacedKeys implements Placement {
     readonly options: Options,
     readonly assignment: Assignment | undefined,
     readonly rules: Rules,
-    readonly layout: Layout,
+    readonly division: Division,
     /** The servers that take keys, and on rings the number of points of each. */
     readonly members: readonly Member[],
     readonly counts: readonly number[],
@@ -96,9 +96,9 @@ export class PlacedKeys implements Placement {
     if (this.rules.override !== undefined) return this.rules.override(key);
     const { key: keyHash, part } = this.rules;
     const hashed = part === undefined ? key : part(key);
-    if (keyHash.bits === 32) return this.layout.find(keyHash.hash(hashed, hashed.length), 0);
+    if (keyHash.bits === 32) return this.division.find(keyHash.hash(hashed, hashed.length), 0);
     keyHash.hash(hashed, hashed.length, this.#out);
-    return this.layout.find(this.#out[0] ?? 0, this.#out[1] ?? 0);
+    return this.division.find(this.#out[0] ?? 0, this.#out[1] ?? 0);
   }
 
   ownersOf(keys: readonly Uint8Array[]): Int32Array {
@@ -123,7 +123,7 @@ export class PlacedKeys implements Placement {
 
   ownersOfHashed(hashed: HashedKeys): Int32Array {
     const { override } = this.rules;
-    if (override === undefined) return this.layout.sweep(hashed);
+    if (override === undefined) return this.division.sweep(hashed);
     return Int32Array.from(hashed.order, (i) => override(hashed.keys[i] ?? new Uint8Array()));
   }
 
@@ -164,7 +164,7 @@ export class PlacedKeys implements Placement {
     const zones = new Set([this.servers[owner]?.zone]);
     const found: number[] = [];
     if (owner < 0) return found;
-    for (const next of this.layout.walk(hi, lo)) {
+    for (const next of this.division.walk(hi, lo)) {
       if (found.length >= count) break;
       if (next === owner) continue;
       const zone = this.servers[next]?.zone;
@@ -177,15 +177,15 @@ export class PlacedKeys implements Placement {
   }
 
   shares(): Float64Array {
-    return this.layout.shares(this.servers.length);
+    return this.division.shares(this.servers.length);
   }
 
   get ring(): Points | undefined {
-    return this.layout.kind === 'ring' ? this.layout.points : undefined;
+    return this.division.kind === 'ring' ? this.division.points : undefined;
   }
 
   get table(): Int32Array | undefined {
-    return this.layout.kind === 'table' ? this.layout.cells : undefined;
+    return this.division.kind === 'table' ? this.division.cells : undefined;
   }
 
   withServers(servers: readonly Server[]): PlacedKeys | Problem[] {
@@ -207,7 +207,7 @@ export class PlacedKeys implements Placement {
     members: readonly Member[],
     counts: readonly number[],
   ): Points | undefined {
-    if (this.layout.kind !== 'ring' || rules.space.kind !== 'ring') return undefined;
+    if (this.division.kind !== 'ring' || rules.space.kind !== 'ring') return undefined;
     const { points: pointRules } = rules.space;
     const newIndex = new Int32Array(this.servers.length).fill(-1);
     const identities = (this.#identities ??= this.members.map((member) =>
@@ -235,6 +235,6 @@ export class PlacedKeys implements Placement {
       }
     }
     const added = buildPoints(pointRules, fresh, freshCounts);
-    return mergePoints(this.layout.points, newIndex, added, pointRules.tie);
+    return mergePoints(this.division.points, newIndex, added, pointRules.tie);
   }
 }

@@ -106,8 +106,8 @@ function optionsOf(preset: Preset, { current }: StrategyInput): Options {
 }
 
 /** Rings are searched by halving, jump hash jumps log n times, a race asks every server. */
-function costOf({ layout }: Placement): Strategy['lookup'] {
-  switch (layout.kind) {
+function costOf({ division }: Placement): Strategy['lookup'] {
+  switch (division.kind) {
     case 'table':
       return '1';
     case 'race':

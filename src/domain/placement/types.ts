@@ -1,11 +1,11 @@
 import type { Problem } from '../problem';
 /**
  * The public language of key placement: which server a key lands on, in the exact dialect of a real
- * program. A preset turns a key's bytes into a hash and servers into a layout of the hash space.
+ * program. A preset turns a key's bytes into a hash and servers into a division of the hash space.
  */
 
-import type { Layout } from './layout/layout';
-import type { Points } from './layout/points';
+import type { Division } from './division/division';
+import type { Points } from './division/points';
 
 /**
  * One member. `weight` defaults to 1, and 0 gives it no keys. `name` replaces the address where the
@@ -166,19 +166,19 @@ export interface Placement {
   explain(key: Uint8Array): Explanation;
   /** The hash of a key, upper half first; the array is reused by the next call. */
   hashInto(key: Uint8Array): Uint32Array;
-  /** Whether `layout` knows the owner of each hash; otherwise the key itself has to be asked for. */
+  /** Whether `division` knows the owner of each hash; otherwise the key itself has to be asked for. */
   readonly decidesByHash: boolean;
   /** The virtual node that decides where a hash belongs; undefined where there is no ring. */
   pointAt(hi: number, lo: number): VirtualNode | undefined;
-  /** Up to `count` further distinct servers in the order in which the layout names them. */
+  /** Up to `count` further distinct servers in the order in which the division names them. */
   fallbacks(key: Uint8Array, count: number, distinctZones?: boolean): number[];
   /** The exact share of the hash space of each server; sums to 1 unless parts have no owner. */
   shares(): Float64Array;
   /** The virtual nodes in their order; undefined where there is no ring. */
   readonly ring: Points | undefined;
   /** How the hash space is divided: what the measures compare. */
-  readonly layout: Layout;
-  /** Two placements with the same label hash keys alike, so that their layouts can be compared. */
+  readonly division: Division;
+  /** Two placements with the same label hash keys alike, so that their divisions can be compared. */
   readonly hashName: string;
   /** Cells of a table (slots, partitions, Maglev), each the index of its server or -1. */
   readonly table: Int32Array | undefined;

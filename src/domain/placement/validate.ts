@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { Problem } from '../problem';
-import { NOBODY } from './layout/layout';
+import { NOBODY } from './division/division';
 import { isUp, nameOf } from './members';
 import type { Definition } from './presets/rules';
 import type { Options, OptionSpec, OptionValue, Preset, Server } from './types';

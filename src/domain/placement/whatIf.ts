@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { Problem } from '../problem';
-import { typedServers } from '../ring/typedServers';
+import { typedServers } from './typedServers';
 import { createPlacement } from './createPlacement';
 import { nameOf } from './members';
 import type { Options, Placement, Server } from './types';

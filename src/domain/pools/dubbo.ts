@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { parseAddress } from '../membership/address';
+import { parseAddress } from '../address';
 import type { Pool, RingOrReason } from './pool';
 import type { Setting } from './settings';
 

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { addressOf, isIpAddress, splitAddress } from '../membership/address';
+import { addressOf, isIpAddress, splitAddress } from '../address';
 import type { Options, Server } from '../placement/types';
 import type { Pool, RingOrReason } from './pool';
 import { below, type YamlNode } from './yamlTree';

@@ -9,7 +9,7 @@ export interface YamlNode {
   readonly fields?: ReadonlyMap<string, YamlNode>;
 }
 
-interface Open {
+interface OpenCollection {
   readonly node: YamlNode;
   readonly anchor: string;
   readonly add: (node: YamlNode) => void;
@@ -28,7 +28,7 @@ function treesOf(text: string): YamlNode[] {
   const documents: YamlNode[] = [];
   const anchors = new Map<string, YamlNode>();
   const lineOf = lineFinder(text);
-  const open: Open[] = [];
+  const open: OpenCollection[] = [];
   const finish = (node: YamlNode, anchor: string): void => {
     if (anchor !== '') anchors.set(anchor, node);
     open.at(-1)?.add(node);
@@ -64,7 +64,7 @@ function treesOf(text: string): YamlNode[] {
   return documents;
 }
 
-function openMapping(line: number): Omit<Open, 'anchor'> {
+function openMapping(line: number): Omit<OpenCollection, 'anchor'> {
   const fields = new Map<string, YamlNode>();
   let key: YamlNode | undefined;
   return {

@@ -9,7 +9,7 @@ export type RingMembers =
       readonly connection: string;
       /** The znode whose children are the servers. */
       readonly path: string;
-      /** The layout of the children when it isn't the one that is detected. */
+      /** The format of the children when it isn't the one that is detected. */
       readonly layout?: MembershipKind;
     }
   | { readonly servers: readonly Server[] }
@@ -48,7 +48,7 @@ export interface RingRates {
 export interface RingChoices {
   readonly title?: string;
   readonly members: RingMembers;
-  /** Absent: the default of the layout. */
+  /** Absent: the default of the format. */
   readonly preset?: string;
   readonly options: Options;
   /** How many servers hold each key, its owner included; 1 when absent. */

@@ -4,7 +4,7 @@ import type { Preset } from '../placement/types';
 /** Every text of the page of a ring, translated by the host; {0}, {1} are filled by the page. */
 export function ringStrings() {
   return {
-    layout: l10n.t('Format of the children'),
+    format: l10n.t('Format of the children'),
     preset: l10n.t('Placement'),
     options: l10n.t('Options'),
     servers: l10n.t('Servers'),

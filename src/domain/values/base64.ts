@@ -2,7 +2,7 @@ import { decodeUtf8, encodeUtf8 } from '../textCoding';
 import type { Codecs } from './codecs';
 
 /** How a base64 text is written; RFC 4648 leaves all of this to the writer. */
-export interface Base64Layout {
+export interface Base64Style {
   readonly isUrlSafe: boolean;
   readonly isPadded: boolean;
   /** Characters in a line; 0 for a single line. */
@@ -11,7 +11,7 @@ export interface Base64Layout {
   readonly endsWithLineEnd: boolean;
 }
 
-export const PLAIN_BASE64: Base64Layout = {
+export const PLAIN_BASE64: Base64Style = {
   isUrlSafe: false,
   isPadded: true,
   width: 0,
@@ -33,7 +33,7 @@ export function decodeBase64(data: Uint8Array, { base64 }: Codecs): Uint8Array |
 
 export function encodeBase64(
   bytes: Uint8Array,
-  { isUrlSafe, isPadded, width, lineEnd, endsWithLineEnd }: Base64Layout,
+  { isUrlSafe, isPadded, width, lineEnd, endsWithLineEnd }: Base64Style,
   { base64 }: Codecs,
 ): Uint8Array {
   let text = base64.encode(bytes);
@@ -48,7 +48,7 @@ export function encodeBase64(
 }
 
 /** How the text is written, as far as it is regular: encode again to learn whether it is. */
-export function layoutOfBase64(data: Uint8Array): Base64Layout {
+export function styleOfBase64(data: Uint8Array): Base64Style {
   const text = decodeUtf8(data) ?? '';
   const [first = '', ...others] = text.split(/\r?\n/);
   const digits = text.replace(/[=\r\n]+/g, '').length;

@@ -1,5 +1,5 @@
 /** What a compressed value holds, or why that can't be had. */
-export type Unpacked =
+export type UnpackResult =
   | {
       readonly bytes: Uint8Array;
       /** Bytes of the input that belong to it; fewer than there are when something follows. */
@@ -11,7 +11,7 @@ export type Unpacked =
 /** A compression; the platform provides it, so that the domain stays free of it. */
 export interface Codec {
   /** Never yields, nor allocates, more than `maxBytes`: those are `tooLarge`. */
-  unpack(data: Uint8Array, maxBytes: number): Unpacked;
+  unpack(data: Uint8Array, maxBytes: number): UnpackResult;
   pack(data: Uint8Array): Uint8Array;
 }
 

@@ -29,7 +29,7 @@ export interface DecodeProblem {
  * - `mixedLineEnds`, `carriageReturns`: an editor would make all line ends one kind
  * - `rule`: the rule for its path doesn't fit, so nobody knows what its readers expect
  * - `trailingBytes`: there is more than the compressed part
- * - `layout`: base64 with lines or padding of its own kind
+ * - `base64Style`: base64 with lines or padding of its own kind
  * - `charset`: some characters of it have several codes in its encoding
  */
 export type ReadOnlyReason =
@@ -38,11 +38,11 @@ export type ReadOnlyReason =
   | 'carriageReturns'
   | 'rule'
   | 'trailingBytes'
-  | 'layout'
+  | 'base64Style'
   | 'charset';
 
 /** A value as it is to be shown. */
-export interface Decoded {
+export interface DecodedValue {
   readonly coding: Coding;
   readonly form: 'text' | 'binary';
   /** The text as UTF-8, or what is inside the layers when it is binary. */
@@ -54,7 +54,7 @@ export interface Decoded {
   readonly problem?: DecodeProblem;
 }
 
-interface Unwrapped {
+interface UnwrappedValue {
   readonly chain: readonly Step[];
   readonly bytes: Uint8Array;
   readonly readOnly?: ReadOnlyReason;
@@ -70,7 +70,7 @@ export function decodeValue(
   data: Uint8Array,
   rules: readonly DecodeRule[],
   codecs: Codecs,
-): Decoded {
+): DecodedValue {
   const rule = findRule(path, rules);
   const unwrapped = rule?.chain ? unwrap(data, rule.chain, codecs) : guess(data, codecs);
   const { chain, bytes, problem } = unwrapped;
@@ -95,7 +95,7 @@ export function decodeValue(
 }
 
 /** All layers of the rule, or none: a value that doesn't fit is shown as it is. */
-function unwrap(data: Uint8Array, chain: readonly Step[], codecs: Codecs): Unwrapped {
+function unwrap(data: Uint8Array, chain: readonly Step[], codecs: Codecs): UnwrappedValue {
   let bytes = data;
   let readOnly: ReadOnlyReason | undefined;
   // No data is a text that nobody has written yet: it gets the layers when it is.
@@ -105,13 +105,13 @@ function unwrap(data: Uint8Array, chain: readonly Step[], codecs: Codecs): Unwra
     if (typeof layer === 'string') {
       return { chain: [], bytes: data, readOnly: 'rule', problem: { step, kind: layer } };
     }
-    if (!layer.isWhole) readOnly ??= step === 'base64' ? 'layout' : 'trailingBytes';
+    if (!layer.isWhole) readOnly ??= step === 'base64' ? 'base64Style' : 'trailingBytes';
     bytes = layer.bytes;
   }
   return { chain, bytes, ...(readOnly && { readOnly }) };
 }
 
-function guess(data: Uint8Array, codecs: Codecs): Unwrapped {
+function guess(data: Uint8Array, codecs: Codecs): UnwrappedValue {
   const chain: Step[] = [];
   let bytes = data;
   let readOnly: ReadOnlyReason | undefined;
@@ -133,7 +133,7 @@ function guess(data: Uint8Array, codecs: Codecs): Unwrapped {
   return { chain, bytes, ...(readOnly && { readOnly }) };
 }
 
-interface Read {
+interface DecodedText {
   readonly charset: string;
   /** Undefined when the bytes are no text. */
   readonly text: string | undefined;
@@ -141,7 +141,7 @@ interface Read {
   readonly problem?: DecodeProblem;
 }
 
-function readText(bytes: Uint8Array, wanted: string | undefined): Read {
+function readText(bytes: Uint8Array, wanted: string | undefined): DecodedText {
   if (wanted === undefined) return readByContent(bytes);
   const charset = wanted.startsWith('utf-16') ? (utf16Of(bytes) ?? wanted) : wanted;
   const read = readAs(charset, bytes);
@@ -151,7 +151,7 @@ function readText(bytes: Uint8Array, wanted: string | undefined): Read {
 }
 
 /** UTF-8, or UTF-16 with the byte order mark that tells it. */
-function readByContent(bytes: Uint8Array): Read {
+function readByContent(bytes: Uint8Array): DecodedText {
   const charset = utf16Of(bytes);
   const wide = charset && readAs(charset, bytes);
   if (wide?.text !== undefined) return wide;
@@ -159,7 +159,7 @@ function readByContent(bytes: Uint8Array): Read {
 }
 
 /** Undefined when the bytes are invalid in the encoding. */
-function readAs(charset: string, bytes: Uint8Array): Read | undefined {
+function readAs(charset: string, bytes: Uint8Array): DecodedText | undefined {
   if (charset === 'utf-8') {
     const text = decodeText(bytes);
     const isUtf8 = text !== undefined || decodeUtf8(bytes) !== undefined;

@@ -19,7 +19,7 @@ export type EncodeProblem =
  *
  * @param coding of the value as it was shown
  * @param original the value that was shown, whose manner is kept: exactly it when the text is the same,
- * else its gzip header and the layout of its base64; empty when there is none
+ * else its gzip header and the style of its base64; empty when there is none
  * @param text as UTF-8
  */
 export function encodeValue(

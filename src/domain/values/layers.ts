@@ -1,7 +1,7 @@
 import { isGzip } from '../znode/text';
-import { decodeBase64, encodeBase64, layoutOfBase64, PLAIN_BASE64 } from './base64';
+import { decodeBase64, encodeBase64, styleOfBase64, PLAIN_BASE64 } from './base64';
 import { equalBytes } from './bytes';
-import type { Codecs, Unpacked } from './codecs';
+import type { Codecs, UnpackResult } from './codecs';
 import { keepGzipHeader } from './gzip';
 
 /** What lies around a text; the outermost first in a chain. */
@@ -24,7 +24,7 @@ export function openLayer(step: Step, data: Uint8Array, codecs: Codecs): OpenLay
   if (step !== 'base64') return opened(codecs[step].unpack(data, MAX_UNPACKED_BYTES), data);
   const bytes = decodeBase64(data, codecs);
   if (!bytes) return 'damaged';
-  return { bytes, isWhole: equalBytes(encodeBase64(bytes, layoutOfBase64(data), codecs), data) };
+  return { bytes, isWhole: equalBytes(encodeBase64(bytes, styleOfBase64(data), codecs), data) };
 }
 
 /** Puts a layer around bytes, in the manner of the layer `original` that held others before. */
@@ -40,7 +40,7 @@ export function closeLayer(
     case 'zlib':
       return codecs.zlib.pack(bytes);
     case 'base64':
-      return encodeBase64(bytes, original ? layoutOfBase64(original) : PLAIN_BASE64, codecs);
+      return encodeBase64(bytes, original ? styleOfBase64(original) : PLAIN_BASE64, codecs);
   }
 }
 
@@ -59,7 +59,7 @@ function isZlib([cmf = 0, flags = 0]: Uint8Array): boolean {
   return (cmf * 256 + flags) % 31 === 0;
 }
 
-function opened(unpacked: Unpacked, data: Uint8Array): OpenLayer | LayerProblem {
+function opened(unpacked: UnpackResult, data: Uint8Array): OpenLayer | LayerProblem {
   if (typeof unpacked === 'string') return unpacked;
   return { bytes: unpacked.bytes, isWhole: unpacked.consumed === data.length };
 }

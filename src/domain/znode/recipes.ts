@@ -1,17 +1,17 @@
-export type LayoutKind = 'lock' | 'latch' | 'election' | 'readWriteLock' | 'queue';
+export type RecipeKind = 'lock' | 'latch' | 'election' | 'readWriteLock' | 'queue';
 
 /** What the name of a child says about its part in a coordination recipe. */
 export interface Contender {
   readonly name: string;
-  readonly kind: LayoutKind;
+  readonly kind: RecipeKind;
   /** A reader: holds its lock together with the readers beside it. */
   readonly shared: boolean;
   /** The part of the name that the recipe sorts by, compared as text like the recipes do. */
   readonly key: string;
 }
 
-interface Recipe {
-  readonly kind: LayoutKind;
+interface NamePattern {
+  readonly kind: RecipeKind;
   readonly shared?: boolean;
   /** Matches a whole name; group 1 is the sort key. */
   readonly pattern: RegExp;
@@ -34,7 +34,7 @@ const UUID = '[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}';
  *   `<guid>-n_`, all also seen without guid; zookeeper-recipes: `WriteLock` `x-<session>-`,
  *   `LeaderElectionSupport` `n_`, `DistributedQueue` `qn-`. Solr's `LeaderElector`: `<session>-<core>-n_`.
  */
-const RECIPES: readonly Recipe[] = [
+const RECIPES: readonly NamePattern[] = [
   { kind: 'lock', pattern: new RegExp(`^(?:(?:_c_)?${UUID}-)?lock-(\\d{10})$`) },
   { kind: 'latch', pattern: new RegExp(`^_c_${UUID}-latch-(\\d{10})$`) },
   {

@@ -3,10 +3,10 @@ import { OpCode } from '../../zk/engine/protocol';
 import type { LogEntry } from './logFile';
 import type { DataTree } from '../tree';
 import type { Recording } from './recording';
-import type { Done } from './replay';
+import type { AppliedChange } from './replay';
 import { DELETE_CONTAINER } from './transaction';
 
-export interface Event extends Done {
+export interface Event extends AppliedChange {
   readonly entry: LogEntry;
   /** As it is after the transaction, until the next event is asked for. */
   readonly tree: DataTree;

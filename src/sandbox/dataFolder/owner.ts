@@ -8,16 +8,16 @@ const TTL_BITS = 40n;
 
 export const ttlOwner = (ttlMs: bigint): bigint => BigInt.asIntN(64, TTL | ttlMs);
 
-interface Owned {
+interface Ownership {
   /** 0n unless a session owns it. */
   readonly owner: bigint;
   readonly lifetime: Lifetime;
 }
 
-const NOBODY: Owned = { owner: 0n, lifetime: 'unlimited' };
+const NOBODY: Ownership = { owner: 0n, lifetime: 'unlimited' };
 
 /** @param stored signed */
-export function ownedBy(stored: bigint): Owned {
+export function ownedBy(stored: bigint): Ownership {
   if (stored === 0n) return NOBODY;
   if (stored === CONTAINER) return { owner: 0n, lifetime: 'container' };
   const ttl = BigInt.asUintN(64, stored) ^ TTL;
@@ -26,7 +26,7 @@ export function ownedBy(stored: bigint): Owned {
 }
 
 /** The reverse, signed. */
-export function storedOwner({ owner, lifetime }: Owned): bigint {
+export function storedOwner({ owner, lifetime }: Ownership): bigint {
   if (lifetime === 'unlimited') return owner;
   if (lifetime === 'container') return CONTAINER;
   return ttlOwner(BigInt(lifetime.ttlMs));

@@ -2,21 +2,21 @@ import type { ZPath } from '../../domain/znode/path';
 import { ActivityCounter, type Activity } from './activity';
 import { clientNames } from './clientNames';
 import { Findings } from './findings';
-import { Happenings, type Happening } from './happenings';
+import { NotableEvents, type NotableEvent } from './notableEvents';
 import type { Moment } from './moment';
 import { pastChanges, type PastChanges } from './pastChanges';
 import type { Player } from './player';
 import type { RecordedTree } from './recordedTree';
 import { covers, Recording } from './recording';
 import { readTransaction } from './transaction';
-import { Turns } from './turns';
+import { TimeSlicer } from './timeSlicer';
 
 /** Servers write a snapshot after so many transactions (`snapCount`): beyond, one is nearer. */
 const FAR = 100_000n;
 
 export interface Overview {
   /** The last first. */
-  readonly happenings: readonly Happening[];
+  readonly events: readonly NotableEvent[];
   readonly activity: Activity;
 }
 
@@ -102,20 +102,20 @@ const hasName = (one: readonly [bigint, string | undefined]): one is [bigint, st
   one[1] !== undefined;
 
 async function lookThrough({ log }: Recording): Promise<Overview> {
-  const happenings = new Happenings();
+  const events = new NotableEvents();
   const activity = new ActivityCounter();
-  const turns = new Turns();
+  const slicer = new TimeSlicer();
   for (const entry of log.after(0n)) {
     try {
       const transaction = readTransaction(entry);
-      happenings.add(entry, transaction);
+      events.add(entry, transaction);
       activity.add(entry, transaction);
     } catch {
       // What cannot be read is told where the znodes of its time are shown.
     }
-    await turns.next();
+    await slicer.next();
   }
-  return { happenings: happenings.found, activity: activity.counted };
+  return { events: events.found, activity: activity.counted };
 }
 
 async function zxidOf(recording: Recording, at: Moment['at']): Promise<bigint | undefined> {

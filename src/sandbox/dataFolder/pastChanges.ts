@@ -4,7 +4,7 @@ import { visibleAcl } from '../access';
 import type { Znode } from '../znode';
 import { causeOf, history, type Cause, type Event } from './history';
 import type { Recording } from './recording';
-import { Turns } from './turns';
+import { TimeSlicer } from './timeSlicer';
 
 /** What a znode held. */
 export interface PastValue {
@@ -49,11 +49,11 @@ export async function pastChanges(
   top: ZPath,
 ): Promise<Omit<PastChanges, 'clients'>> {
   const all: PastChange[] = [];
-  const turns = new Turns();
+  const slicer = new TimeSlicer();
   const copies = new Copies();
   let [bytes, isCut] = [0, false];
   for await (const event of history(recording)) {
-    await turns.next();
+    await slicer.next();
     if (!isWithin(event.change.path as ZPath, top)) continue;
     const one = changeOf(event, copies);
     all.push(one);

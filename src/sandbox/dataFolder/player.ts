@@ -4,7 +4,7 @@ import type { Findings } from './findings';
 import type { LogEntry } from './logFile';
 import { isNext, type MergedLog } from './mergedLog';
 import type { RecordedTree } from './recordedTree';
-import { replay, type Done } from './replay';
+import { replay, type AppliedChange } from './replay';
 import type { Snapshot } from './snapshotFile';
 import { readTransaction, type Transaction } from './transaction';
 
@@ -65,7 +65,7 @@ export class Player {
   }
 
   /** Does the next transaction and returns its changes; undefined where none is certain. */
-  step(): readonly Done[] | undefined {
+  step(): readonly AppliedChange[] | undefined {
     const { next, findings } = this;
     if (next === undefined) return undefined;
     if (!isNext(this.zxid, next.zxid)) {

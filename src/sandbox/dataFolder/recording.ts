@@ -8,7 +8,7 @@ import { isNext, MergedLog } from './mergedLog';
 import { Player } from './player';
 import { RecordedTree } from './recordedTree';
 import { readSnapshot, type Snapshot } from './snapshotFile';
-import { Turns } from './turns';
+import { TimeSlicer } from './timeSlicer';
 
 const END = 2n ** 63n - 1n;
 /** The first transaction of a server alone, and of an ensemble. */
@@ -40,13 +40,13 @@ export class Recording {
 
   /** The last transaction until a time on the leaders' clocks, ms since 1970. */
   async zxidAt(time: number): Promise<bigint> {
-    const turns = new Turns();
+    const slicer = new TimeSlicer();
     let found: bigint | undefined;
     let begin: number | undefined;
     for (const entry of this.log.after(0n)) {
       begin ??= entry.time;
       if (entry.time <= time) found = entry.zxid;
-      await turns.next();
+      await slicer.next();
     }
     if (found !== undefined) return found;
     throw new Error(

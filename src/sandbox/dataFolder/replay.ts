@@ -6,7 +6,7 @@ import type { RecordedTree } from './recordedTree';
 import type { Change, Transaction } from './transaction';
 
 /** A change, and the znode that it met. */
-export interface Done {
+export interface AppliedChange {
   readonly change: Change;
   readonly before: Znode | undefined;
 }
@@ -19,8 +19,8 @@ export function replay(
   recorded: RecordedTree,
   { zxid, time, session }: LogEntry,
   { changes, endsSession }: Transaction,
-): readonly Done[] {
-  const run = (change: Change): Done => {
+): readonly AppliedChange[] {
+  const run = (change: Change): AppliedChange => {
     const before = recorded.get(change.path);
     apply(recorded, change, zxid, time);
     return { change, before };

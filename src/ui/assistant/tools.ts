@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { driftOf } from '../../domain/capacity/live/drift';
-import { driftText } from '../../domain/capacity/live/driftText';
+import { driftOf } from '../../domain/live/drift';
+import { driftText } from '../../domain/live/driftText';
 import { DOCUMENT_VERSION, parsePlan } from '../../domain/capacity/plan/document';
 import type { PlanInput } from '../../domain/capacity/plan/inputFields';
 import { plan } from '../../domain/capacity/plan/plan';
@@ -54,7 +54,7 @@ interface Input {
   readonly plan?: object;
 }
 
-interface Asked {
+interface RequestedZnode {
   readonly session: Session;
   readonly target: WriteTarget;
   readonly path: ZPath;
@@ -112,7 +112,7 @@ type ReadingTool = Exclude<AssistantToolName, 'zookeeper_place_keys' | 'zookeepe
 const isReading = (name: AssistantToolName): name is ReadingTool =>
   name !== AssistantTools.placeKeys && name !== AssistantTools.evaluatePlan;
 
-function askedFor({ connection, path = ROOT }: Input, ports: AssistantPorts): Asked {
+function askedFor({ connection, path = ROOT }: Input, ports: AssistantPorts): RequestedZnode {
   const open = ports.sessions.all().map((session) => {
     const target = ports.targetOf(session.id) ?? { name: session.id };
     return { session, target };
@@ -141,7 +141,7 @@ function askedFor({ connection, path = ROOT }: Input, ports: AssistantPorts): As
 function readTool(
   name: ReadingTool,
   input: Input,
-  asked: Asked,
+  asked: RequestedZnode,
   signal: AbortSignal,
   ports: AssistantPorts,
 ): Promise<unknown> {
@@ -170,7 +170,7 @@ async function withSignal<T>(
   }
 }
 
-async function list({ session: { client }, path }: Asked): Promise<unknown> {
+async function list({ session: { client }, path }: RequestedZnode): Promise<unknown> {
   const { names } = await client.getChildren(path);
   const shown = [...names].sort().slice(0, MOST_ROWS);
   const stats = await Promise.all(
@@ -184,7 +184,7 @@ async function list({ session: { client }, path }: Asked): Promise<unknown> {
   return { total: names.length, znodes };
 }
 
-async function read({ session, target, path }: Asked): Promise<unknown> {
+async function read({ session, target, path }: RequestedZnode): Promise<unknown> {
   const { client, id } = session;
   const of = { ...target, id };
   const stat = await client.exists(path);
@@ -211,7 +211,7 @@ const hiddenBy = (level: string, id: string): string =>
 
 async function find(
   { text = '' }: Input,
-  { session, target, path }: Asked,
+  { session, target, path }: RequestedZnode,
   signal: AbortSignal,
   { perSecond }: AssistantPorts,
 ): Promise<unknown> {
@@ -241,7 +241,7 @@ const evaluatePlan = ({ plan: document }: Input): string =>
 /** What `zkw check` prints. */
 async function comparePlan(
   { plan: document }: Input,
-  { session }: Asked,
+  { session }: RequestedZnode,
   signal: AbortSignal,
   { samplers }: AssistantPorts,
 ): Promise<string> {

@@ -6,7 +6,7 @@ import { noteText } from '../../domain/config/noteText';
 import type { PlanFacts } from '../../domain/config/facts';
 import type { Notice, UserInput } from '../userInput';
 import { doneText, missedItem, nothingText, targetNotes, writeItem } from './flowText';
-import { choose, type Chosen, pathIn } from './questions';
+import { choose, type ConfigChoices, pathIn } from './questions';
 
 /** The workspace folder that a plan lies in. Paths are relative to it, with `/`. */
 export interface ConfigFolder {
@@ -96,7 +96,7 @@ function tell(notes: readonly string[], ui: UserInput): void {
 /** Paths of files are those below the folder that was chosen; of changes, those below the workspace's. */
 async function changesFor(
   { facts, planFile }: WriteRequest,
-  { targets, folder: base, name, ...installation }: Chosen,
+  { targets, folder: base, name, ...installation }: ConfigChoices,
   { folder }: WriteContext,
 ): Promise<ConfigChanges> {
   const at = (path: string): string => pathIn(base, path);

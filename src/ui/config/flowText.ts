@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { FileChange } from '../../domain/config/changes';
 import type { PlanFacts } from '../../domain/config/facts';
-import type { Target } from '../../domain/config/file';
+import type { ConfigTarget } from '../../domain/config/file';
 import { resultLabel } from '../../domain/capacity/words/resultText';
 
 /** The first item of the last question. */
@@ -29,8 +29,11 @@ export function missedItem({ plan }: PlanFacts) {
 }
 
 /** What a choice of targets alone does not do. */
-export function targetNotes(targets: readonly Target[], changes: readonly FileChange[]): string[] {
-  const has = (target: Target): boolean => targets.includes(target);
+export function targetNotes(
+  targets: readonly ConfigTarget[],
+  changes: readonly FileChange[],
+): string[] {
+  const has = (target: ConfigTarget): boolean => targets.includes(target);
   const asksMetrics = has('prometheus') || has('grafana');
   const notes: string[] = [];
   if (asksMetrics && has('zoo') && !has('metrics')) {

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { PlanFacts } from '../../domain/config/facts';
-import { isTarget, type Target } from '../../domain/config/file';
+import { isTarget, type ConfigTarget } from '../../domain/config/file';
 import { relativeFolder } from '../../domain/config/inside';
 import { KEEPER_FILE } from '../../domain/config/keeper';
 import { isName } from '../../domain/config/names';
@@ -11,14 +11,14 @@ import { questionIn, runSteps, stepsOf, type StepTable, type UserInput } from '.
 import type { Choice, ConfigFolder } from './flow';
 import { targetItems } from './targets';
 
-export interface Chosen extends Choice, Installation {
-  readonly targets: readonly Target[];
+export interface ConfigChoices extends Choice, Installation {
+  readonly targets: readonly ConfigTarget[];
 }
 
-interface Draft extends Chosen {
+interface Draft extends ConfigChoices {
   /** Of the files that tell who reaches the servers, those that are there. */
   there: ReadonlySet<string>;
-  targets: Target[];
+  targets: ConfigTarget[];
   folder: string;
   name: string;
   hosts: readonly string[];
@@ -39,7 +39,7 @@ const STEPS: StepTable<'targets' | 'folder' | 'access' | 'hosts' | 'name', Draft
 };
 
 /** Targets in whose files the ensemble has a name. */
-const NAMED: readonly Target[] = [
+const NAMED: readonly ConfigTarget[] = [
   'compose',
   'kubernetes',
   'systemd',
@@ -54,7 +54,7 @@ export async function choose(
   first: Choice,
   ui: UserInput,
   place: ConfigFolder,
-): Promise<Chosen> {
+): Promise<ConfigChoices> {
   const draft: Draft = {
     ...first,
     targets: first.targets.filter(isTarget),

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { type Target, TARGETS } from '../../domain/config/file';
+import { type ConfigTarget, TARGETS } from '../../domain/config/file';
 import type { PickItem } from '../userInput';
 
 /** What may be written, as it is chosen. */
-export function targetItems(): PickItem<Target>[] {
-  const texts: Record<Target, readonly [label: string, description: string]> = {
+export function targetItems(): PickItem<ConfigTarget>[] {
+  const texts: Record<ConfigTarget, readonly [label: string, description: string]> = {
     zoo: ['zoo.cfg', l10n.t('Configuration of each server')],
     dynamic: ['zoo.cfg.dynamic', l10n.t('The server list in a separate file')],
     myid: ['myid', l10n.t('Each server’s ID')],

@@ -65,7 +65,7 @@ async function complete(
   };
 }
 
-export interface Missing {
+export interface MissingSecrets {
   /** The file whose passphrase isn't known. */
   readonly locked?: LockedFile | undefined;
   readonly needsLogin: boolean;
@@ -77,7 +77,7 @@ export interface Missing {
 export async function enterSecret(
   profile: ConnectionProfile,
   title: string,
-  { locked, needsLogin, user = '' }: Missing,
+  { locked, needsLogin, user = '' }: MissingSecrets,
   { secrets, ui }: SecretPorts,
 ): Promise<{ passphrase?: string; login?: Login }> {
   const hosts = hostsText(profile.connectString);

@@ -27,7 +27,7 @@ import {
   describeCopyObstacle,
   describeCopyOutcome,
   previewCopy,
-  type Ends,
+  type CopyEndpoints,
 } from './copyText';
 import type { DeletePorts } from './delete';
 import { describeSurvey } from './deleteText';
@@ -189,7 +189,7 @@ async function confirm(
 }
 
 /** With the connections, where there are two. */
-function endsOf({ command, from, to, target, targetOf }: Copy, plan: CopyRequest): Ends {
+function endsOf({ command, from, to, target, targetOf }: Copy, plan: CopyRequest): CopyEndpoints {
   const [source, place] = [displayName(plan.source), displayName(plan.target)];
   if (command === 'rename') return [source, displayName(baseName(plan.target))];
   if (from.id === to.id) return [source, place];

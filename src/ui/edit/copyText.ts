@@ -57,10 +57,10 @@ export function describeCopyObstacle({ problem, path, count }: CopyObstacle): st
 }
 
 /** Where it comes from and where it goes, as questions and messages name them. */
-export type Ends = readonly [from: string, to: string];
+export type CopyEndpoints = readonly [from: string, to: string];
 
 /** `Move /a to /b?` */
-export function askedFor(command: CopyCommand, ends: Ends): string {
+export function askedFor(command: CopyCommand, ends: CopyEndpoints): string {
   switch (command) {
     case 'rename':
       return l10n.t('Rename {0} to {1}?', ...ends);
@@ -129,7 +129,7 @@ export function previewCopy(plan: CopyPlan, conflicts: 'skip' | 'overwrite'): st
 /** What was done and what was not, exactly. */
 export function describeCopyOutcome(
   command: CopyCommand,
-  ends: Ends,
+  ends: CopyEndpoints,
   outcome: CopyOutcome,
 ): string {
   const { created, overwritten, skipped, inherited, deleted, remaining, stop } = outcome;
@@ -166,7 +166,7 @@ export function describeCopyOutcome(
   return sentences.join(' ');
 }
 
-function describeDone(command: CopyCommand, ends: Ends): string {
+function describeDone(command: CopyCommand, ends: CopyEndpoints): string {
   switch (command) {
     case 'rename':
       return l10n.t('Renamed {0} to {1}', ...ends);

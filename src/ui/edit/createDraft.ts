@@ -26,7 +26,7 @@ export interface CreatePorts {
 }
 
 /** What is below the parent already. */
-export interface Surroundings {
+export interface ParentState {
   readonly exists: boolean;
   /** The znodes between the parent and the new one that are not there, from the top. */
   readonly missing: readonly ZPath[];
@@ -40,7 +40,7 @@ export type AclChoice = 'open' | 'creator' | 'parent' | 'custom';
 /** The answers so far. */
 export interface CreateDraft {
   name: string;
-  around: Surroundings;
+  around: ParentState;
   mode: CreateMode;
   ttl: string;
   dataChoice: DataChoice;

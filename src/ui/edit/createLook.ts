@@ -3,10 +3,10 @@ import { isEphemeral } from '../../domain/znode/stat';
 import { displayName } from '../../domain/znode/displayName';
 import { isWithin, lineage, ROOT } from '../../domain/znode/path';
 import { presenceOf, statOf } from '../../zk/presence';
-import { pathOf, type Creation, type Surroundings } from './createDraft';
+import { pathOf, type Creation, type ParentState } from './createDraft';
 
 /** Looks what is on the way from the parent down to the new znode. */
-export async function lookAround(creation: Creation): Promise<Surroundings> {
+export async function lookAround(creation: Creation): Promise<ParentState> {
   const { parent, ui, draft } = creation;
   const { client } = parent.session;
   const path = pathOf(creation);

@@ -94,10 +94,10 @@ export async function undoChange(id: string, ports: UndoPorts): Promise<void> {
   requireWritable(session.writer, target);
   const ui = askingFor(target, ports.ui);
   await confirmPlace(record, ui);
-  await new Undoing({ ...ports, ui }, record, session, target).run();
+  await new UndoRun({ ...ports, ui }, record, session, target).run();
 }
 
-class Undoing {
+class UndoRun {
   private readonly what: string;
 
   constructor(

@@ -31,7 +31,7 @@ const HEAD_BYTES = 256 * 1024;
 const NAME = /^(\d{1,15})-[0-9a-f-]{36}\.jsonl$/;
 
 /** What a file says at its begin and its end. */
-interface Seen {
+interface UndoFileSummary {
   readonly size: number;
   /** Undefined where we did not write it. */
   readonly head: Head | undefined;
@@ -52,7 +52,7 @@ export class UndoFiles implements UndoStore {
   private readonly ours = new Set<string>();
   private readonly beingWritten = new Set<string>();
   /** Nobody changes these any more. */
-  private complete: ReadonlyMap<string, Seen> = new Map();
+  private complete: ReadonlyMap<string, UndoFileSummary> = new Map();
   /** Of changes that ended since the last `list`. */
   private unseenBytes = 0;
   private nextLook: number;
@@ -100,7 +100,7 @@ export class UndoFiles implements UndoStore {
     this.unseenBytes = 0;
     this.nextLook = this.now() + HOUR_MS;
     const oldest = this.now() - this.expiryMs;
-    const complete = new Map<string, Seen>();
+    const complete = new Map<string, UndoFileSummary>();
     const entries: UndoEntry[] = [];
     let total = 0;
     for (const { id, time } of await this.files()) {
@@ -164,7 +164,7 @@ export class UndoFiles implements UndoStore {
       .sort((a, b) => b.time - a.time || (a.id < b.id ? 1 : -1));
   }
 
-  private async look(id: string): Promise<Seen> {
+  private async look(id: string): Promise<UndoFileSummary> {
     let file: FileHandle | undefined;
     try {
       file = await open(this.fileOf(id));

@@ -14,7 +14,7 @@ export interface Fact {
 }
 
 /** What there is to compare a server with. */
-export interface Surroundings {
+export interface ServerContext {
   readonly window: ServerWindow | undefined;
   readonly share: Share | undefined;
   /** Transactions behind the server that is farthest. */
@@ -24,7 +24,7 @@ export interface Surroundings {
 }
 
 /** The lines about a server, most telling first; what it does not say has no line. */
-export function factsOf(member: MemberSample, around: Surroundings): Fact[] {
+export function factsOf(member: MemberSample, around: ServerContext): Fact[] {
   const sample = sampleOf(member);
   if (!sample) return [];
   const facts: (Fact | undefined)[] = [
@@ -45,7 +45,7 @@ export function factsOf(member: MemberSample, around: Surroundings): Fact[] {
 const joined = (...parts: readonly (string | undefined)[]): string =>
   parts.filter((part) => part !== undefined).join(' · ');
 
-function latency({ lifetime }: ServerSample, { window }: Surroundings) {
+function latency({ lifetime }: ServerSample, { window }: ServerContext) {
   const now = describeLatency(window);
   const all = lifetime.latency;
   const since =
@@ -59,7 +59,7 @@ function latency({ lifetime }: ServerSample, { window }: Surroundings) {
   return { name: l10n.t('Latency'), value: joined(now, since), icon: 'pulse' };
 }
 
-function requests({ window, share }: Surroundings): Fact | undefined {
+function requests({ window, share }: ServerContext): Fact | undefined {
   if (!window) return undefined;
   const { reads, writes, requests: packets } = window;
   const rates =
@@ -90,7 +90,7 @@ function describeBreak(brokenBy: Break): string {
   }
 }
 
-function disk({ window }: Surroundings): Fact | undefined {
+function disk({ window }: ServerContext): Fact | undefined {
   if (window?.fsyncMs === undefined) return undefined;
   const batch =
     window.batch === undefined
@@ -100,7 +100,7 @@ function disk({ window }: Surroundings): Fact | undefined {
   return { name: l10n.t('Log device'), value, icon: 'save' };
 }
 
-function connections({ gauges }: ServerSample, { share }: Surroundings) {
+function connections({ gauges }: ServerSample, { share }: ServerContext) {
   if (gauges.connections === undefined) return undefined;
   const factor = describeFactor(share?.connectionFactor);
   const value = joined(formatCount(gauges.connections), factor);
@@ -118,7 +118,7 @@ function data({ gauges }: ServerSample): Fact | undefined {
   return { name: l10n.t('Znodes'), value, icon: 'list-tree' };
 }
 
-function transaction({ zxid }: ServerSample, { lag }: Surroundings) {
+function transaction({ zxid }: ServerSample, { lag }: ServerContext) {
   if (zxid === undefined || zxid < 0n) return undefined;
   const behind =
     lag === undefined
@@ -135,7 +135,7 @@ function transaction({ zxid }: ServerSample, { lag }: Surroundings) {
   };
 }
 
-function followers({ role, gauges }: ServerSample, { voters }: Surroundings) {
+function followers({ role, gauges }: ServerSample, { voters }: ServerContext) {
   if (role !== 'leader' || gauges.syncedFollowers === undefined) return undefined;
   const value = l10n.t('{0} of {1} in sync', gauges.syncedFollowers, Math.max(0, voters - 1));
   return { name: l10n.t('Followers'), value, icon: 'organization' };

@@ -13,7 +13,7 @@ import type { PickItem } from '../userInput';
 import { znodeUri } from '../uri';
 import { withoutChroot } from './chroot';
 import { byName } from './sessionRows';
-import type { EnsembleFeature } from './register';
+import type { EnsembleFeature } from './registerEnsemble';
 
 const TIMEOUT_MS = 5_000;
 const MOST_PATHS = 200;

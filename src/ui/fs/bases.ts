@@ -17,18 +17,18 @@ export function isSameBase(a: Base, b: Base): boolean {
 }
 
 /** The document that shows a znode, as far as the extension host has heard of it. */
-export interface Shower {
+export interface OpenDocument {
   readonly isDirty: boolean;
   getText(): string;
 }
 
-interface Read {
+interface ReadVersion {
   readonly base: Base;
   readonly text: string;
 }
 
 /** The text is unknown of what the last session has left. */
-type CurrentBase = Pick<Read, 'base'> & Partial<Read>;
+type CurrentBase = Pick<ReadVersion, 'base'> & Partial<ReadVersion>;
 
 /**
  * The base of each document, by its URI. A read tells nothing by itself: it may be anybody's (another
@@ -37,7 +37,7 @@ type CurrentBase = Pick<Read, 'base'> & Partial<Read>;
  */
 export class Bases {
   private readonly current = new Map<string, CurrentBase>();
-  private readonly lastRead = new Map<string, Read>();
+  private readonly lastRead = new Map<string, ReadVersion>();
   private readonly unsaved: Map<string, Base>;
 
   /** @param storage where bases outlive the window: hot exit restores the text without a read */
@@ -52,14 +52,14 @@ export class Bases {
   }
 
   /** @param text what the read would show */
-  onRead(uri: string, base: Base, text: string, document: Shower | undefined): void {
+  onRead(uri: string, base: Base, text: string, document: OpenDocument | undefined): void {
     this.lastRead.set(uri, { base, text });
     if (document) this.onDocument(uri, document);
     else if (!this.unsaved.has(uri)) this.current.set(uri, { base, text });
   }
 
   /** The document was opened, changed, saved or reverted. */
-  onDocument(uri: string, document: Shower): void {
+  onDocument(uri: string, document: OpenDocument): void {
     const read = this.lastRead.get(uri);
     if (!document.isDirty) {
       if (read?.text === document.getText()) this.current.set(uri, read);

@@ -1,11 +1,11 @@
-import { decodeValue, type Coding, type Decoded } from '../../domain/values/decode';
+import { decodeValue, type Coding, type DecodedValue } from '../../domain/values/decode';
 import type { DecodeRule } from '../../domain/values/rules';
 import { cutUtf8 } from '../../domain/znode/text';
 import { hexListing } from '../../domain/znode/hex';
 import { zlibCodecs } from '../../zk/zlibCodecs';
 
 /** What the editor shows of a znode's data, and in which way it differs from the data itself. */
-export interface Shown extends Pick<Decoded, 'language' | 'problem'> {
+export interface EditorContent extends Pick<DecodedValue, 'language' | 'problem'> {
   readonly bytes: Uint8Array;
   readonly form: 'text' | 'hex';
   /** Bytes of the decoded data that `bytes` shows. */
@@ -15,7 +15,7 @@ export interface Shown extends Pick<Decoded, 'language' | 'problem'> {
   /** How the shown text becomes data again: what `encodeValue` needs besides the data. */
   readonly coding: Coding;
   /** Why it must not be edited; undefined when it may. */
-  readonly readOnly?: Decoded['readOnly'] | 'partial';
+  readonly readOnly?: DecodedValue['readOnly'] | 'partial';
 }
 
 /** What VS Code opens in its image preview, which wants the data as they are. */
@@ -27,7 +27,7 @@ export function showData(
   data: Uint8Array,
   limit: number,
   rules: readonly DecodeRule[],
-): Shown {
+): EditorContent {
   const { form, bytes: whole, ...decoded } = decodeValue(path, data, rules, zlibCodecs);
   const totalBytes = whole.length;
   if (form === 'binary' && PICTURE.test(path)) {

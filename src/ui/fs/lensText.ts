@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { DecodeProblem } from '../../domain/values/decode';
 import { MAX_UNPACKED_BYTES } from '../../domain/values/layers';
 import { bytes } from '../../domain/numbers';
-import type { Shown } from './content';
+import type { EditorContent } from './content';
 
 /** Languages whose id is not their name. */
 const LANGUAGE_NAMES: Readonly<Record<string, string>> = {
@@ -20,7 +20,7 @@ const LANGUAGE_NAMES: Readonly<Record<string, string>> = {
  * them. Of binary data the layers only.
  */
 export function describeCoding(
-  { coding, form }: Pick<Shown, 'coding' | 'form'>,
+  { coding, form }: Pick<EditorContent, 'coding' | 'form'>,
   languageId: string,
 ): string | undefined {
   const { chain, charset } = coding;
@@ -34,7 +34,7 @@ export function describeCoding(
 export function describeReadOnly({
   readOnly,
   problem,
-}: Pick<Shown, 'readOnly' | 'problem'>): string | undefined {
+}: Pick<EditorContent, 'readOnly' | 'problem'>): string | undefined {
   switch (readOnly) {
     case 'mixedLineEnds':
       return l10n.t('Read-only: it has mixed line endings, which an editor would normalize');
@@ -44,7 +44,7 @@ export function describeReadOnly({
       );
     case 'trailingBytes':
       return l10n.t('Read-only: there is extra data after the compressed part');
-    case 'layout':
+    case 'base64Style':
       return l10n.t('Read-only: its base64 has unusual formatting');
     case 'charset':
       return l10n.t(

@@ -4,7 +4,7 @@ import { bytes } from '../../domain/numbers';
 import type { Sessions } from '../../zk/sessions';
 import { Commands, PREFIX, Settings } from '../contributions';
 import { plainText } from '../plainText';
-import type { Shown } from './content';
+import type { EditorContent } from './content';
 import { describeCoding, describeReadOnly } from './lensText';
 import type { ZnodeFileSystem } from './provider';
 
@@ -51,7 +51,7 @@ export class ContentLenses implements vscode.CodeLensProvider {
 type Lens = Pick<vscode.Command, 'title' | 'arguments'> & { readonly command?: string };
 
 function titlesOf(
-  shown: Shown,
+  shown: EditorContent,
   { uri, languageId }: vscode.TextDocument,
   hasHexEditor: boolean,
 ): Lens[] {

@@ -12,12 +12,12 @@ import { StandIns } from '../standIns';
 import { zlibCodecs } from '../../zk/zlibCodecs';
 import { baseOf, type Bases } from './bases';
 import { parseZnodeUri, znodeUri } from '../uri';
-import { showData, type Shown } from './content';
+import { showData, type EditorContent } from './content';
 import { documentOf, onDidEnd } from './documents';
 import { describeEncodeProblem } from './encodeText';
 import { notConnected, toFileError, useTheTree, type Intent } from './fileErrors';
 import type { Address } from './save';
-import type { Writing } from './writing';
+import type { SavePipeline } from './savePipeline';
 
 /** A znode's data as a document got it. */
 export interface ReadValue {
@@ -36,7 +36,7 @@ const NEVER = 0;
 /** What is known of a znode as its document shows it, for as long as that is open. */
 interface OpenZnode {
   /** How its data was last shown, without the text. */
-  shown?: Shown;
+  shown?: EditorContent;
   /** Whether all of it is shown, however large it is. */
   isWhole?: boolean;
   /** When VS Code was told that the data of a transaction (mzxid) was written. */
@@ -71,7 +71,7 @@ export class ZnodeFileSystem implements vscode.FileSystemProvider, Disposable {
   constructor(
     private readonly sessions: Sessions,
     private readonly bases: Bases,
-    private readonly writing: Writing,
+    private readonly writing: SavePipeline,
     private readonly nameOf: (connectionId: string) => string,
   ) {
     const changed = (uri: vscode.Uri): void => this.reload(uri);
@@ -89,7 +89,7 @@ export class ZnodeFileSystem implements vscode.FileSystemProvider, Disposable {
   }
 
   /** What was last shown of a znode; undefined before it was read. */
-  shownOf(uri: vscode.Uri): Shown | undefined {
+  shownOf(uri: vscode.Uri): EditorContent | undefined {
     return this.known.get(uri.toString())?.shown;
   }
 
@@ -251,7 +251,7 @@ export class ZnodeFileSystem implements vscode.FileSystemProvider, Disposable {
     return shown.bytes;
   }
 
-  private show(uri: vscode.Uri, path: ZPath, data: Uint8Array): Shown {
+  private show(uri: vscode.Uri, path: ZPath, data: Uint8Array): EditorContent {
     const known = this.of(uri);
     // An unsaved text before anything was read is of the last window, which had shown all of it.
     if (!known.shown && documentOf(uri)?.isDirty) known.isWhole = true;

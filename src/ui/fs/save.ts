@@ -10,7 +10,7 @@ import { baseOf, isSameBase, type Base } from './bases';
 import { recreate } from './recreate';
 
 /** What the server has now. */
-export interface Present {
+export interface CurrentValue {
   readonly data: Uint8Array;
   readonly stat: ZnodeStat;
 }
@@ -89,7 +89,7 @@ export async function saveZnode(
   }
 }
 
-async function read({ client }: Session, path: ZPath): Promise<Present | undefined> {
+async function read({ client }: Session, path: ZPath): Promise<CurrentValue | undefined> {
   try {
     return await client.getData(path);
   } catch (error) {

@@ -11,7 +11,7 @@ const MAX_EXPONENT = 5;
 export function choose(choices: RingChoices, message: FromRingPage): RingChoices {
   switch (message.type) {
     case 'kind':
-      return { ...choices, members: withLayout(choices.members, message.kind) };
+      return { ...choices, members: withFormat(choices.members, message.kind) };
     case 'preset':
       return { ...choices, preset: message.id, options: {} };
     case 'option':
@@ -50,7 +50,7 @@ export function choose(choices: RingChoices, message: FromRingPage): RingChoices
   }
 }
 
-function withLayout(members: RingChoices['members'], kind: string): RingChoices['members'] {
+function withFormat(members: RingChoices['members'], kind: string): RingChoices['members'] {
   if (!('path' in members)) return members;
   const { connection, path } = members;
   const layout = KINDS.find((one) => one === kind);

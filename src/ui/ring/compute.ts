@@ -2,7 +2,7 @@ import type { Problem } from '../../domain/problem';
 import type { Member } from '../../domain/membership/member';
 import { fairShares, keyLoads, zipf } from '../../domain/placement/balance';
 import { createPlacement, isProblems } from '../../domain/placement/createPlacement';
-import { NOBODY } from '../../domain/placement/layout/layout';
+import { NOBODY } from '../../domain/placement/division/division';
 import { expectedLoads } from '../../domain/placement/load';
 import { isUp, nameIn, nameOf } from '../../domain/placement/members';
 import { movement, type Movement } from '../../domain/placement/movement';
@@ -172,13 +172,13 @@ function partsOf(loads: readonly number[]): number[] | undefined {
 }
 
 function viewOf(placement: Placement, rows: readonly number[]): RingView {
-  const { ring, table, layout } = placement;
+  const { ring, table, division } = placement;
   const row = (owner: number): number => rows[owner] ?? NOBODY;
   const parts = Math.min(table?.length ?? PARTS, PARTS);
   const ownerAt = (part: number): number => {
     const place = (part + 0.5) / parts;
     if (table) return table[Math.floor(place * table.length)] ?? NOBODY;
-    return layout.kind === 'ring' ? layout.find(Math.floor(place * layout.range), 0) : NOBODY;
+    return division.kind === 'ring' ? division.find(Math.floor(place * division.range), 0) : NOBODY;
   };
   const isDivided = ring !== undefined || table !== undefined;
   return {

@@ -69,9 +69,12 @@ function chainOf(key: string, input: KeyInput, result: RingResult): RingTypedKey
   };
 }
 
-function placeOf({ hashHex, cell }: Explanation, { layout, table }: Placement): number | undefined {
+function placeOf(
+  { hashHex, cell }: Explanation,
+  { division, table }: Placement,
+): number | undefined {
   if (table) return cell === undefined ? undefined : (cell + 0.5) / table.length;
-  return layout.kind === 'ring' ? upperHalf(hashHex) / layout.range : undefined;
+  return division.kind === 'ring' ? upperHalf(hashHex) / division.range : undefined;
 }
 
 const upperHalf = (hashHex: string): number => parseInt(hashHex.slice(0, 8), 16);

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { MembershipKind } from '../../domain/membership/kinds';
 
 /** What people call the systems and forms in which servers register themselves. */
-export const layoutNames = (): Readonly<Record<MembershipKind, string>> => ({
+export const formatNames = (): Readonly<Record<MembershipKind, string>> => ({
   addressNames: l10n.t('Addresses as names'),
   json: 'JSON',
   curator: 'Apache Curator',

@@ -16,7 +16,7 @@ import type { ZnodeChange } from '../../zk/znodeChange';
 const MAX_CHILDREN = 2_000;
 /** Registrations are short; what is longer is no address. */
 const MAX_DATA_BYTES = 64 * 1024;
-/** A layout shows in the data of a few. */
+/** A format shows in the data of a few. */
 const LOOKED_AT = 5;
 const CONCURRENCY = 8;
 

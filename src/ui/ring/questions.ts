@@ -4,7 +4,7 @@ import { MAX_LISTED_KEYS } from '../../domain/ring/parseChoices';
 import { nameOf } from '../../domain/placement/members';
 import type { Server } from '../../domain/placement/types';
 import { parseServerList } from '../../domain/ring/servers';
-import { typedServers } from '../../domain/ring/typedServers';
+import { typedServers } from '../../domain/placement/typedServers';
 import { parsePath } from '../../domain/znode/path';
 import type { Session } from '../../zk/sessions';
 import type { UserInput } from '../userInput';

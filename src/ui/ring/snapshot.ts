@@ -15,7 +15,7 @@ import type {
 } from '../../protocol/ring';
 import type { RingResult } from './compute';
 import type { FeedState } from './feed';
-import { layoutNames } from './layoutNames';
+import { formatNames } from './layoutNames';
 import { usablePresets } from './presetChoice';
 
 const MAX_PROBLEMS = 50;
@@ -69,7 +69,7 @@ export function snapshotOf(state: RingState, ports: SnapshotPorts): RingSnapshot
     isListed: 'servers' in choices.members,
     isFile,
     message: feed.message || mistakes.join(' ') || emptyMessage(state),
-    ...layoutChoice(state),
+    ...formatChoice(state),
     presets: usablePresets,
     preset: state.preset,
     presetNote: preset ? presetNote(preset) : '',
@@ -116,12 +116,12 @@ function zonesOf({ members = [] }: FeedState): RingZone[] {
   }));
 }
 
-function layoutChoice({
+function formatChoice({
   choices: { members },
   feed,
 }: RingState): Pick<RingSnapshot, 'kind' | 'kinds'> {
   if (!('path' in members)) return { kind: '', kinds: [] };
-  const names = layoutNames();
+  const names = formatNames();
   const detected = members.layout === undefined && feed.kind ? ` (${names[feed.kind]})` : '';
   return {
     kind: members.layout ?? '',

@@ -89,7 +89,7 @@ export class ZnodeFeed implements Feed {
     this.isOutdated = false;
     if (!source || !session) return;
     try {
-      // A layout that was detected stays: one stray among the members doesn't make them none.
+      // A format that was detected stays: one stray among the members doesn't make them none.
       const found = await source.read(this.layout);
       // Half of a burst is no membership: what changed meanwhile is read before anything shows.
       if (source !== this.source) return;

@@ -9,13 +9,13 @@ import type { DashboardChart, DashboardSnapshot, DashboardTable } from '../../pr
 import type { Activity, Interval, Load } from '../../sandbox/dataFolder/activity';
 import type { Overview } from '../../sandbox/dataFolder/past';
 import { ZkError } from '../../zk/errors';
-import { describeHappening } from './moments';
+import { describeEvent } from './moments';
 
 const MOST_EVENTS = 200;
 
 /** What happened over the time of a log, for the page of the dashboard: subtrees stand for servers. */
 export function activitySnapshot(
-  { happenings, activity }: Overview,
+  { events, activity }: Overview,
   { id, name }: { readonly id: string; readonly name: string },
 ): DashboardSnapshot {
   const { subtrees, writes, intervalMs } = activity;
@@ -48,9 +48,9 @@ export function activitySnapshot(
         isPresent: true,
         percentiles: [],
       })),
-      markers: happenings
+      markers: events
         .slice(0, MOST_EVENTS)
-        .map((one) => ({ at: one.time, text: describeHappening(one) }))
+        .map((one) => ({ at: one.time, text: describeEvent(one) }))
         .reverse(),
       message: '',
       isPaused: false,

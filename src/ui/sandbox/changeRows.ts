@@ -1,5 +1,5 @@
 import { isWithin } from '../../domain/znode/path';
-import { PAUSE_MS } from '../../sandbox/dataFolder/happenings';
+import { PAUSE_MS } from '../../sandbox/dataFolder/notableEvents';
 import type { PastChange } from '../../sandbox/dataFolder/pastChanges';
 
 /** A change. A subtree goes znode by znode, from the leaves up: then the top has the others below it. */

@@ -99,8 +99,8 @@ export class DataFolders implements Disposable {
     const { sandbox, position } = one;
     const looking = sandbox.ask('overview');
     this.ports.showProgress(looking);
-    const [{ happenings }, next] = [await looking, await sandbox.ask('next')];
-    await this.goTo(one, await chooseMoment({ ...position, next }, happenings, this.ports));
+    const [{ events }, next] = [await looking, await sandbox.ask('next')];
+    await this.goTo(one, await chooseMoment({ ...position, next }, events, this.ports));
   }
 
   async goTo(one: OpenFolder, at: Moment['at']): Promise<void> {

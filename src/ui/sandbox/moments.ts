@@ -2,14 +2,18 @@ import * as l10n from '@vscode/l10n';
 import { formatCount } from '../../domain/numbers';
 import { displayName } from '../../domain/znode/displayName';
 import { formatSessionId, formatZxid } from '../../domain/znode/format';
-import { BURST_MS, type Happening } from '../../sandbox/dataFolder/happenings';
+import { BURST_MS, type NotableEvent } from '../../sandbox/dataFolder/notableEvents';
 import { parseMoment, type Moment } from '../../sandbox/dataFolder/moment';
 import type { PickItem, UserInput } from '../userInput';
 
-type At = Moment['at'];
+type MomentPosition = Moment['at'];
 
 /** Asks for a zxid or a time; undefined is the latest moment. */
-export async function typeMoment(ui: UserInput, title: string, value = ''): Promise<At> {
+export async function typeMoment(
+  ui: UserInput,
+  title: string,
+  value = '',
+): Promise<MomentPosition> {
   const text = await ui.input({
     title,
     value,
@@ -31,14 +35,14 @@ export interface ChooseMomentPorts {
 /** Asks where to go from a moment: by what happened, a step, a time or a zxid. */
 export async function chooseMoment(
   { zxid, next }: { readonly zxid: bigint; readonly next: bigint | undefined },
-  happenings: readonly Happening[],
+  events: readonly NotableEvent[],
   { ui, describeTime }: ChooseMomentPorts,
-): Promise<At> {
+): Promise<MomentPosition> {
   const title = l10n.t('Go to Moment');
-  const step = (label: string, icon: string, to: bigint): PickItem<At> => {
+  const step = (label: string, icon: string, to: bigint): PickItem<MomentPosition> => {
     return { label, icon, description: formatZxid(to), value: { zxid: to } };
   };
-  const at = await ui.pick<At | 'typed'>({
+  const at = await ui.pick<MomentPosition | 'typed'>({
     title,
     placeholder: l10n.t('Choose an event to see the znodes just before it'),
     items: [
@@ -50,11 +54,11 @@ export async function chooseMoment(
             step(l10n.t('One Transaction Forward'), 'arrow-right', next),
             { label: l10n.t('Latest Moment'), icon: 'debug-step-over', value: undefined },
           ]),
-      ...happenings.map((happening) => ({
-        label: describeHappening(happening),
-        icon: ICONS[happening.kind],
-        description: describeTime(happening.time),
-        value: { zxid: happening.zxid - 1n },
+      ...events.map((event) => ({
+        label: describeEvent(event),
+        icon: ICONS[event.kind],
+        description: describeTime(event.time),
+        value: { zxid: event.zxid - 1n },
       })),
     ],
   });
@@ -63,7 +67,7 @@ export async function chooseMoment(
 
 const ICONS = { deleted: 'trash', expired: 'debug-disconnect', burst: 'pulse' };
 
-export function describeHappening({ kind, path, count, session }: Happening): string {
+export function describeEvent({ kind, path, count, session }: NotableEvent): string {
   const name = path === undefined ? '' : displayName(path, 60);
   const more = formatCount(count - 1);
   switch (kind) {

@@ -34,7 +34,7 @@ export interface ApplyPorts {
   readonly perSecond: () => number | undefined;
 }
 
-interface Applying extends ApplyPorts {
+interface ApplyDestination extends ApplyPorts {
   readonly session: Session;
   readonly target: WriteTarget & { readonly keepUndo: boolean };
   readonly top: ZPath;
@@ -85,7 +85,7 @@ function pacerOf({ perSecond }: ApplyPorts, signal: AbortSignal): Pacer {
 
 /** Returns whether it can be undone. */
 async function confirm(
-  { ui, undo, target, top }: Applying,
+  { ui, undo, target, top }: ApplyDestination,
   plan: TakeOverPlan,
   warnings: readonly string[],
 ): Promise<boolean> {
@@ -170,7 +170,7 @@ function describeRisk(risk: ServiceRisk): string {
 }
 
 /** Nothing is done when what was promised to be kept can't be. */
-async function keep({ undo, session, target, top }: Applying): Promise<UndoWriter> {
+async function keep({ undo, session, target, top }: ApplyDestination): Promise<UndoWriter> {
   const change = { connectionId: session.id, connectionName: target.name, paths: [top] };
   const writer = await undo.begin({ ...change, kind: 'takeOver' });
   if (writer) return writer;
@@ -180,7 +180,7 @@ async function keep({ undo, session, target, top }: Applying): Promise<UndoWrite
 }
 
 function run(
-  applying: Applying,
+  applying: ApplyDestination,
   plan: TakeOverPlan,
   undo: UndoWriter | undefined,
 ): Promise<ApplyOutcome> {
@@ -199,7 +199,11 @@ function run(
   );
 }
 
-function tell({ ui, top }: Applying, outcome: ApplyOutcome, undoId: string | undefined): void {
+function tell(
+  { ui, top }: ApplyDestination,
+  outcome: ApplyOutcome,
+  undoId: string | undefined,
+): void {
   const { created, updated, deleted, refused, remaining, stop } = outcome;
   const undo = { label: l10n.t('Undo…'), command: Commands.editRestore, argument: undoId };
   const done = countZnodes(created + updated + deleted);

@@ -90,9 +90,9 @@ export function takeFrom(other: Place, subject: Subject, ports: ChangesPorts): C
   return { ...comparison, ticked: ['left', 'both'] };
 }
 
-type Top = Pick<Subject, 'session' | 'path'>;
+type SubtreeRoot = Pick<Subject, 'session' | 'path'>;
 
-function compareLive(other: Top, subject: Top, ports: ChangesPorts): Comparison {
+function compareLive(other: SubtreeRoot, subject: SubtreeRoot, ports: ChangesPorts): Comparison {
   return {
     title: l10n.t('Compare {0} and Below', displayName(subject.path, 60)),
     left: sideOf(other, ports),
@@ -118,7 +118,7 @@ function compareLive(other: Top, subject: Top, ports: ChangesPorts): Comparison 
   };
 }
 
-function sideOf({ session, path }: Top, ports: ChangesPorts): Side {
+function sideOf({ session, path }: SubtreeRoot, ports: ChangesPorts): Side {
   const name = ports.targetOf(session.id)?.name ?? session.id;
   const shown = path === ROOT ? name : `${name} ${displayName(path, 60)}`;
   return { name: shown, place: { connectionId: session.id, path } };

@@ -1,7 +1,7 @@
 import type { Disposable } from '../../base/disposable';
 import { within } from '../../base/async';
 import { compileFilter } from '../../domain/znode/filter';
-import { recogniseLayout, type Layout } from '../../domain/znode/layout';
+import { recognizeRecipe, type Recipe } from '../../domain/znode/recognizeRecipe';
 import { sortNames } from '../../domain/znode/names';
 import { baseName, childPath, type ZPath } from '../../domain/znode/path';
 import type { ZnodeStat } from '../../domain/znode/stat';
@@ -26,7 +26,7 @@ export class Branch implements Disposable {
   private more = 0;
 
   /** Lock, latch, queue … whose order the rows show, when the names have that form. */
-  layout: Layout | undefined;
+  recipe: Recipe | undefined;
   page: Page = { shown: [], matching: 0 };
   total = 0;
 
@@ -92,7 +92,7 @@ export class Branch implements Disposable {
       () => true as const,
     );
     const inTime = await within(STATS_PATIENCE_MS, stats);
-    this.layout = this.recognise(names);
+    this.recipe = this.recognize(names);
     return inTime || isKnown ? failure : { ...failure, late: stats.then(() => undefined) };
   }
 
@@ -113,13 +113,13 @@ export class Branch implements Disposable {
     return names.filter((_, i) => stats[i]?.status === 'rejected' || stats[i]?.value !== undefined);
   }
 
-  private recognise(names: readonly string[]): Layout | undefined {
+  private recognize(names: readonly string[]): Recipe | undefined {
     const stats = new Map<string, ZnodeStat>();
     for (const name of this.page.shown) {
       const stat = this.model.peekStat(childPath(this.path, name));
       if (stat) stats.set(name, stat);
     }
-    return recogniseLayout(baseName(this.path), names, stats);
+    return recognizeRecipe(baseName(this.path), names, stats);
   }
 
   private sort(names: readonly string[]): readonly string[] {

@@ -115,7 +115,7 @@ export class ClustersProvider implements vscode.TreeDataProvider<TreeNode>, Disp
           sessionId: sessionIdOf(session),
           isUnfolded: this.unfolded.has(node.connectionId, node.path),
           isBookmarked: this.bookmarks.has(node.connectionId, node.path),
-          layout: this.branches.get(idOf(node.parent))?.layout,
+          recipe: this.branches.get(idOf(node.parent))?.recipe,
           ...this.stateOf(node),
         });
     }

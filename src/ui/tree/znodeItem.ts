@@ -4,7 +4,7 @@ import { contextValue } from '../../domain/contextValue';
 import { readableName, shorten, displayName } from '../../domain/znode/displayName';
 import { formatSessionId } from '../../domain/znode/format';
 import { bytes, formatCount } from '../../domain/numbers';
-import type { Layout } from '../../domain/znode/layout';
+import type { Recipe } from '../../domain/znode/recognizeRecipe';
 import { sequenceOf } from '../../domain/znode/names';
 import { baseName, isWithin, SYSTEM, type ZPath } from '../../domain/znode/path';
 import { isEphemeral, type ZnodeStat } from '../../domain/znode/stat';
@@ -27,21 +27,21 @@ export interface ZnodeRow extends BranchState {
   /** Our session with the server, which ends with the connection. */
   readonly sessionId: bigint | undefined;
   /** The recipe that the siblings follow. */
-  readonly layout: Layout | undefined;
+  readonly recipe: Recipe | undefined;
 }
 
 export function renderZnode(node: ZnodeNode, row: ZnodeRow): vscode.TreeItem {
-  const { stat, layout } = row;
+  const { stat, recipe } = row;
   const { None, Collapsed, Expanded } = vscode.TreeItemCollapsibleState;
   const name = baseName(node.path);
   const isLeaf = stat?.numChildren === 0;
-  const isHolder = layout?.holders.includes(name) === true;
+  const isHolder = recipe?.holders.includes(name) === true;
   const state = isLeaf ? None : row.isUnfolded ? Expanded : Collapsed;
   const item = new vscode.TreeItem(shorten(readableName(name), LABEL_LENGTH), state);
   item.id = idOf(node);
   item.resourceUri = znodeUri(node.connectionId, node.path);
   // Who is in turn is what one looks for among contenders; size and session are in the tooltip.
-  const facts = layout ? (isHolder ? [describeHolder(layout.kind)] : []) : describeStat(row);
+  const facts = recipe ? (isHolder ? [describeHolder(recipe.kind)] : []) : describeStat(row);
   item.description = [...facts, ...describeBranch(row)].join(' · ');
   item.iconPath = iconOf(name, stat, isHolder);
   item.contextValue = contextValue('znode', {
@@ -82,7 +82,7 @@ function describeStat({ stat, sessionId }: ZnodeRow): string[] {
   return parts;
 }
 
-function describeHolder(kind: Layout['kind']): string {
+function describeHolder(kind: Recipe['kind']): string {
   switch (kind) {
     case 'lock':
     case 'readWriteLock':

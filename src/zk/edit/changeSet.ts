@@ -5,10 +5,16 @@ import type { ZnodeStat } from '../../domain/znode/stat';
 import { ZkError, type ZkErrorCode } from '../errors';
 import { deleteTree } from './deleteTree';
 import { levelsOf } from './levels';
-import { batches, BATCHES_AT_ONCE, keepLost, type KeepOptions, type Planned } from './lostState';
+import {
+  batches,
+  BATCHES_AT_ONCE,
+  keepLost,
+  type KeepOptions,
+  type PlannedZnode,
+} from './lostState';
 import { REQUEST_BYTES, sizeOfTransaction } from './requestSize';
-import { stopFor, Surprise, type Stop } from './stop';
-import { Surveyed } from './survey';
+import { stopFor, UnexpectedState, type Stop } from './stop';
+import { SurveyedZnode } from './survey';
 import { keepBefore, stepsOf, transact } from './transact';
 import { isOutcomeUnknown, type LostMode } from './undo';
 import type { Writer } from './writer';
@@ -97,7 +103,7 @@ export async function applyChanges(
   { creates = [], updates = [], deletes = [], isMove = false }: Partial<ChangeSet>,
   options: ApplyOptions,
 ): Promise<ApplyOutcome> {
-  const applying = new Applying(options);
+  const applying = new ChangeSetRun(options);
   await applying.create(creates);
   if (!isMove || applying.refused.length === 0) {
     await applying.update(updates);
@@ -113,16 +119,16 @@ export async function applyChanges(
  */
 export async function applyAtOnce(
   changes: ChangeSet,
-  unchanged: readonly Planned[],
+  unchanged: readonly PlannedZnode[],
   options: ApplyOptions,
 ): Promise<ApplyOutcome | undefined> {
-  const applying = new Applying(options);
+  const applying = new ChangeSetRun(options);
   const { creates, updates, deletes } = changes;
   const isSent = await applying.atOnce(changes, unchanged);
   return isSent && applying.outcome(creates.length + updates.length + deletes.length);
 }
 
-class Applying {
+class ChangeSetRun {
   created = 0;
   updated = 0;
   deleted = 0;
@@ -165,7 +171,7 @@ class Applying {
     const { onProgress } = this.options;
     const znodes = deletes.map(
       ({ path, version, czxid, dataLength }) =>
-        new Surveyed(undefined, path, version, czxid, dataLength),
+        new SurveyedZnode(undefined, path, version, czxid, dataLength),
     );
     const outcome = await deleteTree(
       { levels: levelsOf(znodes) },
@@ -190,13 +196,13 @@ class Applying {
     this.options.onProgress?.(this.created + this.updated);
   }
 
-  async atOnce(changes: ChangeSet, unchanged: readonly Planned[]): Promise<true | undefined> {
+  async atOnce(changes: ChangeSet, unchanged: readonly PlannedZnode[]): Promise<true | undefined> {
     if (sizeOfTransaction(stepsOf(changes, unchanged)) > REQUEST_BYTES) return undefined;
     await this.attempt(async () => {
       for (const batch of batches(changes.deletes)) {
         const { present } = await keepLost(batch, this.options);
         const gone = batch.find((one) => !present.includes(one));
-        if (gone) throw new Surprise({ reason: 'recreated', path: gone.path });
+        if (gone) throw new UnexpectedState({ reason: 'recreated', path: gone.path });
       }
       await this.send(changes, unchanged);
     });
@@ -217,7 +223,7 @@ class Applying {
     }
   }
 
-  private async send(changes: ChangeSet, unchanged?: readonly Planned[]): Promise<void> {
+  private async send(changes: ChangeSet, unchanged?: readonly PlannedZnode[]): Promise<void> {
     const { isDone, error, stop } = await transact(changes, this.options, unchanged);
     this.isUnknown ||= isDone === undefined;
     if (!isDone) throw error;
@@ -246,7 +252,7 @@ class Applying {
     const left = await keepBefore({ path, seen, data, acl }, this.options);
     const past = { isWritten: false };
     const compare = (stat: ZnodeStat): void => {
-      if (stat.czxid !== czxid) throw new Surprise({ reason: 'replaced', path });
+      if (stat.czxid !== czxid) throw new UnexpectedState({ reason: 'replaced', path });
       past.isWritten = true;
     };
     try {

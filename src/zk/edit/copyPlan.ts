@@ -17,7 +17,7 @@ export interface CopyRequest {
 }
 
 /** A znode that is in the place of one that is copied. */
-export interface Existing {
+export interface ExistingZnode {
   readonly czxid: bigint;
   readonly version: number;
   /** It has the data already that it would get. */
@@ -29,7 +29,7 @@ export interface CopyPlan extends CopyRequest {
   readonly missing: readonly ZPath[];
   readonly survey: Survey;
   /** By their path. */
-  readonly existing: ReadonlyMap<ZPath, Existing>;
+  readonly existing: ReadonlyMap<ZPath, ExistingZnode>;
   /** How many of them have other data. */
   readonly differing: number;
   /** Whether it is little enough to take effect at once or not at all. */
@@ -127,8 +127,8 @@ async function findExisting(
   { source, target }: CopyRequest,
   { levels }: Survey,
   pacer: Pacer,
-): Promise<Map<ZPath, Existing> | CopyObstacle> {
-  const existing = new Map<ZPath, Existing>();
+): Promise<Map<ZPath, ExistingZnode> | CopyObstacle> {
+  const existing = new Map<ZPath, ExistingZnode>();
   const childless = new Set<ZPath>();
   let blocked: CopyObstacle | undefined;
   for (const [depth, level] of levels.entries()) {

@@ -14,10 +14,17 @@ import {
 import { mapped } from './copyAddress';
 import type { CopyPlan } from './copyPlan';
 import { deleteTree } from './deleteTree';
-import { batches, BATCHES_AT_ONCE, expectSame, realAcl, seeAll, type Planned } from './lostState';
+import {
+  batches,
+  BATCHES_AT_ONCE,
+  expectSame,
+  realAcl,
+  seeAll,
+  type PlannedZnode,
+} from './lostState';
 import { withAcls, type Draft, type PlannedAcl } from './plannedAcls';
-import { stopFor, Surprise, type Stop, type StopReason } from './stop';
-import type { Survey, Surveyed } from './survey';
+import { stopFor, UnexpectedState, type Stop, type StopReason } from './stop';
+import type { Survey, SurveyedZnode } from './survey';
 import { modeOf } from './undo';
 
 /** `client` and `writer` are of the connection that gets the copy; a move has only one. */
@@ -53,7 +60,7 @@ export interface CopyOutcome {
  * planning again goes on from there. Never rejects.
  */
 export function copyTree(plan: CopyPlan, options: CopyOptions): Promise<CopyOutcome> {
-  return new Copying(plan, options).run();
+  return new CopyRun(plan, options).run();
 }
 
 /** What becomes of some znodes of the source. */
@@ -61,10 +68,10 @@ interface Copies {
   readonly drafts: readonly Draft[];
   readonly updates: readonly PlannedUpdate[];
   /** They are there already. */
-  readonly equal: readonly Planned[];
+  readonly equal: readonly PlannedZnode[];
 }
 
-class Copying {
+class CopyRun {
   private readonly counts = { created: 0, overwritten: 0, inherited: 0, deleted: 0 };
   private copied = 0;
   private isUnknown = false;
@@ -139,7 +146,7 @@ class Copying {
 
   private async forEachBatch(
     levels: Survey['levels'],
-    task: (batch: readonly Surveyed[]) => Promise<void>,
+    task: (batch: readonly SurveyedZnode[]) => Promise<void>,
   ): Promise<void> {
     for (const level of levels) {
       const limiter = new Limiter(BATCHES_AT_ONCE);
@@ -160,17 +167,17 @@ class Copying {
   }
 
   /** Reads znodes of the source as they are now, and says what each becomes. Throws `Surprise`. */
-  private async look(batch: readonly Surveyed[]): Promise<Copies> {
+  private async look(batch: readonly SurveyedZnode[]): Promise<Copies> {
     const { plan, staying } = this;
     const { from, pacer, conflicts, modeOf: modeAt } = this.options;
     const paths = batch.map(({ path }) => path);
     const seen = await seeAll(from, pacer, paths);
-    const [updates, equal]: [PlannedUpdate[], Planned[]] = [[], []];
+    const [updates, equal]: [PlannedUpdate[], PlannedZnode[]] = [[], []];
     const fresh = batch.flatMap((znode, index) => {
       const { path } = znode;
       const { data, stat } = seen[index] ?? {};
       expectSame(znode, stat);
-      if (!data || !stat) throw new Surprise({ reason: 'noPermission', path });
+      if (!data || !stat) throw new UnexpectedState({ reason: 'noPermission', path });
       if (plan.kind === 'copy' && isEphemeral(stat)) return [];
       const at = mapped(path, plan.source, plan.target);
       const existing = plan.existing.get(at);
@@ -195,7 +202,7 @@ class Copying {
     const { client, pacer } = this.options;
     const { creates, refused } = await withAcls(client, pacer, drafts);
     const [first] = refused;
-    if (first) throw new Surprise({ reason: 'noPermission', path: first.path });
+    if (first) throw new UnexpectedState({ reason: 'noPermission', path: first.path });
     return creates;
   }
 
@@ -214,8 +221,9 @@ class Copying {
     counts.deleted += deleted;
     this.isUnknown ||= isUnknown;
     const [first] = refused;
-    if (stop) throw new Surprise(stop);
-    if (first) throw new Surprise({ reason: REASONS[first.why] ?? 'changed', path: first.path });
+    if (stop) throw new UnexpectedState(stop);
+    if (first)
+      throw new UnexpectedState({ reason: REASONS[first.why] ?? 'changed', path: first.path });
   }
 
   /** Nothing is deleted whose copy isn't there. */
@@ -234,7 +242,7 @@ class Copying {
         const [source, copy] = [here[index]?.data, there[index]?.data];
         return source && !(copy && isSameData(source, copy));
       });
-      if (other !== undefined) throw new Surprise({ reason: 'changed', path: other });
+      if (other !== undefined) throw new UnexpectedState({ reason: 'changed', path: other });
     });
     if (this.stop) return;
     const outcome = await deleteTree(

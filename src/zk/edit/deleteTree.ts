@@ -3,8 +3,8 @@ import { parentPath, type ZPath } from '../../domain/znode/path';
 import { ZkError } from '../errors';
 import { batches, BATCHES_AT_ONCE, keepLost, type KeepOptions } from './lostState';
 import { stopFor, type Stop } from './stop';
-import type { Surveyed, Survey } from './survey';
-import { transact, type Sent } from './transact';
+import type { SurveyedZnode, Survey } from './survey';
+import { transact, type RequestOutcome } from './transact';
 import type { Writer } from './writer';
 
 export interface DeleteOutcome {
@@ -66,7 +66,7 @@ class Deletion {
     return { deleted, vanished, remaining, unknown, unkept, stop };
   }
 
-  private async attempt(batch: Surveyed[]): Promise<void> {
+  private async attempt(batch: SurveyedZnode[]): Promise<void> {
     if (this.options.signal?.aborted) this.end({ reason: 'cancelled' });
     if (this.stop) return;
     try {
@@ -77,7 +77,7 @@ class Deletion {
   }
 
   /** What vanishes at the last moment is left out, and the rest looked at again. */
-  private async deleteBatch(batch: readonly Surveyed[]): Promise<void> {
+  private async deleteBatch(batch: readonly SurveyedZnode[]): Promise<void> {
     const { present, unkept } = await keepLost(batch, this.options).catch(
       async (error: unknown) => {
         await this.spare(batch);
@@ -86,7 +86,7 @@ class Deletion {
     );
     if (this.stop) return this.spare(present);
     const changes = { creates: [], updates: [], deletes: present };
-    const { isDone, error, stop }: Sent =
+    const { isDone, error, stop }: RequestOutcome =
       present.length > 0 ? await transact(changes, this.options) : { isDone: true };
     if (isDone === false && ZkError.is(error, 'NoNode')) return this.deleteBatch(batch);
     this.vanished += batch.length - present.length;

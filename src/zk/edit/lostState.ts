@@ -5,7 +5,7 @@ import type { ReadResult, ZkReader } from '../client';
 import { ZkError } from '../errors';
 import type { Pacer } from './pacer';
 import { isMasked } from './permission';
-import { Surprise } from './stop';
+import { UnexpectedState } from './stop';
 import { modeOf, type LostMode, type UndoWriter } from './undo';
 
 /** A znode as it is now; `data` undefined when we may not read it. */
@@ -65,7 +65,7 @@ export async function seeAll(
 }
 
 /** A znode as it was planned with. */
-export type Planned = { readonly path: ZPath } & Pick<ZnodeStat, 'czxid' | 'version'>;
+export type PlannedZnode = { readonly path: ZPath } & Pick<ZnodeStat, 'czxid' | 'version'>;
 
 export interface KeepOptions {
   readonly client: ZkReader;
@@ -79,7 +79,7 @@ export interface KeepOptions {
  * Looks at znodes that are to be deleted, and takes down what will be lost. Returns those that are there, and
  * how many of them could not be read. Throws `Surprise` when one isn't as it was planned, or can't be kept.
  */
-export async function keepLost<T extends Planned>(
+export async function keepLost<T extends PlannedZnode>(
   batch: readonly T[],
   { client, pacer, undo, modeOf: mode = (_, stat) => modeOf(stat) }: KeepOptions,
 ): Promise<{ readonly present: T[]; readonly unkept: number }> {
@@ -105,14 +105,17 @@ export async function keepLost<T extends Planned>(
       undo.lost({ ...znode, acl: acls[index], mode: mode(znode.path, znode.stat) }),
     ),
   );
-  if (kept.includes(false)) throw new Surprise({ reason: 'undoFull' });
+  if (kept.includes(false)) throw new UnexpectedState({ reason: 'undoFull' });
   return { present, unkept: present.length - readable.length };
 }
 
 /** Throws `Surprise` when a znode isn't the one any more that was planned with. */
-export function expectSame({ path, czxid, version }: Planned, now: ZnodeStat | undefined): void {
-  if (now?.czxid !== czxid) throw new Surprise({ reason: 'recreated', path });
-  if (now.version !== version) throw new Surprise({ reason: 'changed', path });
+export function expectSame(
+  { path, czxid, version }: PlannedZnode,
+  now: ZnodeStat | undefined,
+): void {
+  if (now?.czxid !== czxid) throw new UnexpectedState({ reason: 'recreated', path });
+  if (now.version !== version) throw new UnexpectedState({ reason: 'changed', path });
 }
 
 /** The ACL as the server holds it; undefined when it is masked, hidden or gone. */

@@ -35,7 +35,7 @@ export interface Stop {
 }
 
 /** Thrown for what isn't as it was planned. */
-export class Surprise extends Error {
+export class UnexpectedState extends Error {
   constructor(readonly stop: Stop) {
     super(stop.reason);
   }
@@ -53,7 +53,7 @@ const REASONS: Partial<Record<ZkErrorCode, StopReason>> = {
 
 /** What a write that failed so means for the change that it is part of. */
 export function stopFor(error: unknown): Stop {
-  if (error instanceof Surprise) return error.stop;
+  if (error instanceof UnexpectedState) return error.stop;
   if (error instanceof Error && error.name === 'AbortError') return { reason: 'cancelled' };
   if (!(error instanceof ZkError)) return { reason: 'failed', error };
   if (isOutcomeUnknown(error)) return { reason: 'connection', error };

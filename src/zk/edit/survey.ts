@@ -11,9 +11,9 @@ import { isMasked, permits, whoAmI, type Identity } from './permission';
 import { quotasBelow } from './quotasBelow';
 
 /** A znode as a survey saw it. Paths are put together when they are asked for: there may be millions. */
-export class Surveyed {
+export class SurveyedZnode {
   constructor(
-    readonly parent: Surveyed | undefined,
+    readonly parent: SurveyedZnode | undefined,
     /** For a root of the survey, its path. */
     private readonly name: string,
     readonly version: number,
@@ -65,7 +65,7 @@ export interface Survey {
   /** The first ephemeral ones of other sessions. */
   readonly held: readonly ZPath[];
   /** Parents first, each generation in one list. */
-  readonly levels: readonly (readonly Surveyed[])[];
+  readonly levels: readonly (readonly SurveyedZnode[])[];
   readonly counts: SurveyCounts;
   /** The first 100. */
   readonly obstacles: readonly Obstacle[];
@@ -110,9 +110,9 @@ class Surveyor {
     unreadable: 0,
     ephemerals: { ours: 0, others: 0 },
   };
-  private readonly levels: Surveyed[][] = [];
+  private readonly levels: SurveyedZnode[][] = [];
   /** Those that have children. */
-  private readonly parents: Surveyed[] = [];
+  private readonly parents: SurveyedZnode[] = [];
   private readonly obstacles: Obstacle[] = [];
   private obstacleCount = 0;
   private readonly missing: ZPath[] = [];
@@ -148,7 +148,7 @@ class Surveyor {
   }
 
   private async walk(root: ZPath): Promise<void> {
-    const line: Surveyed[] = [];
+    const line: SurveyedZnode[] = [];
     try {
       for await (const found of readTree(this.client, root, this.options)) {
         const { path, depth, stat, error } = found;
@@ -157,7 +157,7 @@ class Surveyor {
         if (!stat) continue;
         const name = depth === 0 ? root : baseName(path);
         const { version, czxid, dataLength } = stat;
-        const znode = new Surveyed(line[depth - 1], name, version, czxid, dataLength);
+        const znode = new SurveyedZnode(line[depth - 1], name, version, czxid, dataLength);
         line[depth] = znode;
         (this.levels[depth] ??= []).push(znode);
         if (stat.numChildren > 0) this.parents.push(znode);
@@ -180,7 +180,7 @@ class Surveyor {
   /** A leaf costs a request more only where its ACL is likely to be masked. */
   private async lookForMasks(): Promise<void> {
     const { pacer } = this.options;
-    const masked = new Set<Surveyed | undefined>([undefined]);
+    const masked = new Set<SurveyedZnode | undefined>([undefined]);
     const parents = new Set(this.parents);
     await pacer.forEach(
       parents,

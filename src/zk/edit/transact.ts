@@ -4,12 +4,12 @@ import { ZkError } from '../errors';
 import { presenceOf, statOf } from '../presence';
 import type { ApplyOptions, ChangeSet, PlannedCreate, PlannedUpdate } from './changeSet';
 import { levelsOf } from './levels';
-import { realAcl, type Planned } from './lostState';
-import { stopFor, Surprise, type Stop } from './stop';
+import { realAcl, type PlannedZnode } from './lostState';
+import { stopFor, UnexpectedState, type Stop } from './stop';
 import { createModeOf, INTENDED, isOutcomeUnknown, modeOf, type LeftZnode } from './undo';
 
 /** What came of one request. */
-export interface Sent {
+export interface RequestOutcome {
   /** Undefined when nobody knows: there was no answer. */
   readonly isDone: boolean | undefined;
   /** Why it is not done. */
@@ -27,8 +27,8 @@ export interface Sent {
 export async function transact(
   changes: ChangeSet,
   options: ApplyOptions,
-  unchanged: readonly Planned[] = [],
-): Promise<Sent> {
+  unchanged: readonly PlannedZnode[] = [],
+): Promise<RequestOutcome> {
   const { creates, updates, deletes } = changes;
   const { pacer, undo, signal } = options;
   const steps = stepsOf(changes, unchanged);
@@ -37,7 +37,7 @@ export async function transact(
     for (const planned of updates) await keepBefore(planned, options);
     const made = creates.map(({ path }) => ({ path, czxid: INTENDED, version: 0 }));
     const kept = undo ? await Promise.all(made.map((left) => undo.left(left))) : [];
-    if (kept.includes(false)) throw new Surprise({ reason: 'undoFull' });
+    if (kept.includes(false)) throw new UnexpectedState({ reason: 'undoFull' });
     signal?.throwIfAborted();
     const results = await pacer.run(() => write(steps, options), 'write', steps.length);
     stop = replacedIn(steps, results, updates);
@@ -99,7 +99,7 @@ export async function keepBefore(
   ];
   if (!kept.includes(false)) return left;
   await undo?.spared(path);
-  throw new Surprise({ reason: 'undoFull', path });
+  throw new UnexpectedState({ reason: 'undoFull', path });
 }
 
 const NONE = new Uint8Array(0);
@@ -143,7 +143,7 @@ async function noteCreated(
 /** Parents are made before their children, and deleted after them. */
 export function stepsOf(
   { creates, updates, deletes }: ChangeSet,
-  unchanged: readonly Planned[],
+  unchanged: readonly PlannedZnode[],
 ): TransactionStep[] {
   return [
     ...levelsOf(creates)

@@ -24,7 +24,7 @@ export class Dialer {
   /** Attempts since the last good connection. */
   failures = 0;
   private readonly hosts: Hosts;
-  private readonly allowance = new Allowance();
+  private readonly budget = new DialBudget();
   private readonly reasons = new Map<string, { reason: ConnectFailure; at: number }>();
 
   constructor(
@@ -47,12 +47,12 @@ export class Dialer {
     remainingMs: number,
   ): Promise<{ socket: Socket; signIn: SignIn | undefined }> {
     const backoff = backoffMs(this.failures, this.hosts.size, remainingMs * PATIENCE);
-    const pause = Math.max(backoff, this.allowance.waitMs(performance.now()));
+    const pause = Math.max(backoff, this.budget.waitMs(performance.now()));
     this.failures++;
     if (pause > 0) await sleep(pause, undefined, { signal: this.stop });
     const preparing = prepareSignIn(this.settings.sasl, host.host).catch(refused);
     const signIn = await abortable(preparing, this.stop);
-    this.allowance.spend(this.share, performance.now());
+    this.budget.spend(this.share, performance.now());
     try {
       return { socket: await dial(host, this.dialOptions(this.stop)), signIn };
     } catch (error) {
@@ -67,7 +67,7 @@ export class Dialer {
     const known = this.reasons.get(failure.server);
     const now = performance.now();
     if (known && now - known.at < REASON_MS) return known.reason;
-    this.allowance.spend(this.share, now);
+    this.budget.spend(this.share, now);
     const reason = await whyHungUp(host, failure, this.dialOptions(this.stop));
     this.reasons.set(failure.server, { reason, at: now });
     return reason;
@@ -75,12 +75,12 @@ export class Dialer {
 
   /** A server granted a new session: the whole ensemble had to write. */
   granted(): void {
-    this.allowance.spend(1 - this.share, performance.now());
+    this.budget.spend(1 - this.share, performance.now());
   }
 
   /** The last attempt has cost no server anything that counts. */
   forgive(): void {
-    this.allowance.spend(-this.share, performance.now());
+    this.budget.spend(-this.share, performance.now());
   }
 
   /** To be told how long a connection that had been greeted lasted. */
@@ -130,7 +130,7 @@ const REFILL_MS = 6_500;
  * What we may cost servers, whatever they do: at most 5 sessions or failed connections in the first
  * ten seconds and 10 a minute after that (a leaky bucket). Pure: the clock is passed in.
  */
-export class Allowance {
+export class DialBudget {
   private level = 0;
   private at = 0;
 

@@ -4,7 +4,7 @@ import { NO_SESSION, type ConnectReply, type ConnectRequest } from './handshake'
  * What an answer to a greeting means. `replaced`: a living session was asked for and another one
  * handed out, without a word. `refused`: not even a new session was granted.
  */
-export type Greeted = 'fresh' | 'resumed' | 'replaced' | 'expired' | 'refused';
+export type HandshakeOutcome = 'fresh' | 'resumed' | 'replaced' | 'expired' | 'refused';
 
 /** What a session knows of itself between connections. Pure: the clock is passed in. */
 export class SessionIdentity {
@@ -39,7 +39,7 @@ export class SessionIdentity {
     };
   }
 
-  greeted(asked: ConnectRequest, reply: ConnectReply): Greeted {
+  greeted(asked: ConnectRequest, reply: ConnectReply): HandshakeOutcome {
     const isFresh = asked.session.id === 0n;
     if (reply.timeoutMs <= 0) {
       this.end();

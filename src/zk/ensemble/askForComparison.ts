@@ -1,6 +1,6 @@
-import { HEAP, type ServerConf } from '../../domain/capacity/live/configDrift';
-import type { Reality } from '../../domain/capacity/live/drift';
-import { loadPoint } from '../../domain/capacity/live/headroom';
+import { HEAP, type ServerConf } from '../../domain/live/configDrift';
+import type { LiveState } from '../../domain/live/drift';
+import { loadPoint } from '../../domain/live/headroom';
 import { sendFourLetterWord } from '../fourLetterWords';
 import { parseProperties } from '../serverConfiguration';
 import type { AdminAccess } from './adminAccess';
@@ -15,7 +15,10 @@ export const COMPARISON_SECONDS = 10;
 const TIMEOUT_MS = 5_000;
 
 /** All that a plan is compared with; takes as long as a comparison may. */
-export async function readReality(sampler: EnsembleSampler, signal: AbortSignal): Promise<Reality> {
+export async function readReality(
+  sampler: EnsembleSampler,
+  signal: AbortSignal,
+): Promise<LiveState> {
   const { seen, sample } = await measure(sampler, signal, () => {}, COMPARISON_SECONDS);
   return { seen, sample, ...(await askForComparison(sampler, signal)) };
 }
@@ -24,7 +27,7 @@ export async function readReality(sampler: EnsembleSampler, signal: AbortSignal)
 export async function askForComparison(
   { servers, admin, reach, readings }: EnsembleSampler,
   signal: AbortSignal,
-): Promise<Pick<Reality, 'confs' | 'history'>> {
+): Promise<Pick<LiveState, 'confs' | 'history'>> {
   const options = { ...reach, timeoutMs: TIMEOUT_MS, now: Date.now, signal };
   const confs = await Promise.all(
     servers.map(async (server): Promise<[string, ServerConf]> => {

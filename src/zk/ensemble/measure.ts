@@ -4,8 +4,8 @@ import {
   ENOUGH_WRITES,
   type Observation,
   observe,
-} from '../../domain/capacity/live/observation';
-import type { SessionFacts } from '../../domain/capacity/live/calibrate';
+} from '../../domain/live/observation';
+import type { SessionFacts } from '../../domain/live/calibrate';
 import { isProblems } from '../../domain/problem';
 import type { EnsembleSample } from '../../domain/metrics/ensembleSample';
 import type { ServerSample } from '../../domain/metrics/sample';

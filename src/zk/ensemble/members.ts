@@ -17,7 +17,7 @@ import {
   parseDynamicConfig,
 } from './dynamicConfig';
 import { exchangeOptions, type ReadOptions } from './readServer';
-import type { Vicinity } from './vicinity';
+import type { TrustedHosts } from './trustedHosts';
 
 /** A client as far as members are found by it. */
 export interface ConfigReader {
@@ -31,7 +31,7 @@ export interface MembersOptions {
   readonly admin: AdminAccess;
   readonly logger: Logger;
   readonly now: () => number;
-  readonly vicinity: Vicinity;
+  readonly trustedHosts: TrustedHosts;
 }
 
 const TIMEOUT_MS = 3_000;
@@ -78,7 +78,7 @@ export class Members {
 
   /** Reads the configuration if it is old; without a connection the last one stays. */
   async find(options: ReadOptions): Promise<void> {
-    const { client, logger, now, vicinity } = this.options;
+    const { client, logger, now, trustedHosts } = this.options;
     if (client.state.kind !== 'connected' || now() - this.foundAt < AGE_MS) return;
     const { forgotten } = this;
     try {
@@ -86,7 +86,7 @@ export class Members {
       const signal = options.signal ? AbortSignal.any([options.signal, timeout]) : timeout;
       const { data } = await client.getConfig({ signal });
       const { members, votes } = parseDynamicConfig(new TextDecoder().decode(data));
-      await vicinity.locate();
+      await trustedHosts.locate();
       this.configured = await this.renamed(members, options);
       this.isConnectString = false;
       this.votesBy = votes;

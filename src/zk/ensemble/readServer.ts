@@ -15,7 +15,7 @@ import { numberOf } from '../serverText';
 import type { AdminAccess } from './adminAccess';
 import type { KnownServer } from './dynamicConfig';
 import { refusalOf } from './refusal';
-import type { EnsembleReach } from './vicinity';
+import type { EnsembleReach } from './trustedHosts';
 
 export interface ReadOptions extends EnsembleReach {
   readonly timeoutMs: number;
@@ -138,14 +138,14 @@ const isSilence = (failure: unknown): boolean =>
 
 const ADMIN: Remedy = { line: 'admin.enableServer=true', to: 'zoo.cfg' };
 
-interface Timed<T> {
+interface TimedAnswer<T> {
   /** In the middle of the exchange. */
   readonly at: number;
   readonly value?: T;
   readonly error?: unknown;
 }
 
-async function timed<T>({ now }: ReadOptions, ask: () => Promise<T>): Promise<Timed<T>> {
+async function timed<T>({ now }: ReadOptions, ask: () => Promise<T>): Promise<TimedAnswer<T>> {
   const start = now();
   try {
     const value = await ask();

@@ -8,7 +8,7 @@ import { AdminAccess } from './adminAccess';
 import type { KnownServer } from './dynamicConfig';
 import { type ConfigReader, Members } from './members';
 import { type ReadOptions, readServer } from './readServer';
-import { type EnsembleReach, Vicinity } from './vicinity';
+import { type EnsembleReach, TrustedHosts } from './trustedHosts';
 
 /** A sample, and what happened since the one before; since an earlier one when that is too near. */
 export interface Reading {
@@ -69,19 +69,19 @@ export class EnsembleSampler implements Disposable {
   private timer: ReturnType<typeof setTimeout> | undefined;
   private underWay: Promise<Reading> | undefined;
   private readonly members: Members;
-  private readonly vicinity: Vicinity;
+  private readonly trustedHosts: TrustedHosts;
 
   /** Fires after each sample, also one that `sampleNow` took. */
   readonly onDidSample = this.sampled.event;
 
   constructor(private readonly options: SamplerOptions) {
     this.connectionId = options.connectionId;
-    const vicinity = new Vicinity(options.reach);
-    this.vicinity = vicinity;
-    this.reach = { ...options.reach, isAllowed: vicinity.has };
+    const trustedHosts = new TrustedHosts(options.reach);
+    this.trustedHosts = trustedHosts;
+    this.reach = { ...options.reach, isAllowed: trustedHosts.has };
     this.admin = new AdminAccess(options.adminPort);
     const now = (): number => this.now();
-    this.members = new Members({ ...options, admin: this.admin, now, vicinity });
+    this.members = new Members({ ...options, admin: this.admin, now, trustedHosts });
   }
 
   /** The last hour at most, the oldest first. Gaps are times in which nobody looked. */
@@ -129,7 +129,7 @@ export class EnsembleSampler implements Disposable {
 
   /** Asks a host too that only the servers name. */
   include(host: string): void {
-    this.vicinity.add(host);
+    this.trustedHosts.add(host);
     this.members.forget();
   }
 

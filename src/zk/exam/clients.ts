@@ -6,7 +6,7 @@ import { sync } from '../engine/operations';
 import { Session } from '../engine/session';
 import { settingsOf } from '../engine/settings';
 import { Generator, type LoadRates, type LoadReport } from '../load/generator';
-import { type Contents, Ground } from '../load/ground';
+import { type Contents, LoadZnodes } from '../load/loadZnodes';
 import { type Rates, Recorder } from '../load/recorder';
 import { createNodeClient } from '../nodeClient';
 
@@ -27,7 +27,7 @@ export function contentsOf({ dataBytes, znodes }: ZooKeeperLoad): Contents {
 }
 
 /** A load with how fast it was worked off, until the last answer: more than that can't be done. */
-interface Borne extends LoadReport {
+interface SustainedLoad extends LoadReport {
   readonly perSecond: number;
 }
 
@@ -35,7 +35,7 @@ interface Borne extends LoadReport {
 export class ExamClients {
   private constructor(
     private readonly sessions: readonly Session[],
-    private readonly ground: Ground,
+    private readonly znodes: LoadZnodes,
     private readonly signal: AbortSignal,
   ) {
     // What waits for an answer fails at once.
@@ -49,13 +49,13 @@ export class ExamClients {
   ): Promise<ExamClients> {
     const settings = settingsOf({ connectString });
     const sessions = Array.from({ length: SESSIONS }, () => new Session(settings));
-    const ground = new Ground(childPath(ROOT, 'exam'), contentsOf(load), sessions);
-    const clients = new ExamClients(sessions, ground, signal);
+    const znodes = new LoadZnodes(childPath(ROOT, 'exam'), contentsOf(load), sessions);
+    const clients = new ExamClients(sessions, znodes, signal);
     const client = createNodeClient({ connectString });
     try {
       await client.connect();
       await Promise.all(sessions.map((one) => firstConnection(one, settings.hosts.length)));
-      await ground.prepare(client, signal);
+      await znodes.prepare(client, signal);
     } catch (error) {
       await clients.close(); // they would go on trying for ever
       throw error;
@@ -66,9 +66,9 @@ export class ExamClients {
   }
 
   /** Asks at these rates until the time is over, or the signal says so. */
-  async run(rates: LoadRates, seconds: number, until?: AbortSignal): Promise<Borne> {
+  async run(rates: LoadRates, seconds: number, until?: AbortSignal): Promise<SustainedLoad> {
     const start = performance.now();
-    const report = await new Generator(this.ground, {
+    const report = await new Generator(this.znodes, {
       ...rates,
       seconds,
       mostLogBytes: LOG_BYTES,
@@ -88,9 +88,9 @@ export class ExamClients {
     const [reads, syncs] = [new Recorder(), new Recorder()];
     const end = performance.now() + 1000 * seconds;
     while (performance.now() < end) {
-      const { session, operation, args } = this.ground.read();
+      const { session, operation, args } = this.znodes.read();
       await timed(reads, session.call(operation, args));
-      await timed(syncs, session.call(sync, { path: this.ground.top }));
+      await timed(syncs, session.call(sync, { path: this.znodes.top }));
     }
     return { reads: reads.rates(seconds), syncs: syncs.rates(seconds) };
   }
@@ -100,7 +100,7 @@ export class ExamClients {
     const limit = performance.now() + withinMs;
     while (performance.now() < limit) {
       this.signal.throwIfAborted();
-      const { session, operation, args } = this.ground.write();
+      const { session, operation, args } = this.znodes.write();
       const isDone = await session.call(operation, args).then(
         () => true,
         () => false,

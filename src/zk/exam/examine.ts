@@ -4,7 +4,7 @@ import type { PlanFacts } from '../../domain/config/facts';
 import type { Installation } from '../local/programs';
 import { ExamClients } from './clients';
 import { measureMachine } from './machine';
-import { Marking } from './marking';
+import { ExamRun } from './examRun';
 import { ExamServers } from './servers';
 import { writeExam } from './write';
 
@@ -69,7 +69,7 @@ export async function examine(facts: PlanFacts, options: ExamOptions): Promise<E
     };
     await writeExam(planFile, exam, 'wx');
     onPredicted(exam);
-    const done = await new Marking(exam, options, servers, clients).run();
+    const done = await new ExamRun(exam, options, servers, clients).run();
     await writeExam(planFile, done, 'w');
     return done;
   } finally {

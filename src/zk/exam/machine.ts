@@ -2,7 +2,7 @@ import { open } from 'node:fs/promises';
 import { availableParallelism, cpus } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { majority } from '../../domain/capacity/ensemble/quorum';
+import { majority } from '../../domain/quorum';
 import type { Machine } from '../../domain/capacity/exam/exam';
 
 const RECORD = new Uint8Array(1000);

@@ -11,7 +11,7 @@ import { localEnsemble, LOOPBACK, type LocalPorts } from '../../domain/config/lo
 import { merge } from '../../domain/config/merge';
 import { planServers } from '../../domain/config/servers';
 import type { Installation } from '../local/programs';
-import { askStanding, countTogether } from '../local/standing';
+import { askStatus, countTogether } from '../local/serverStatus';
 import type { ServerMode } from '../serverText';
 
 /**
@@ -130,7 +130,7 @@ export class ExamServers {
   }
 
   private modes(signal: AbortSignal) {
-    const asked = this.members.map(async ({ port }) => (await askStanding(port, signal))?.mode);
+    const asked = this.members.map(async ({ port }) => (await askStatus(port, signal))?.mode);
     return Promise.all(asked);
   }
 

@@ -188,7 +188,7 @@ async function keyOf(client: Principal, source: KeySource, data: Buffer | undefi
   throw new Error('kerberos: the KDC wants an encryption that is not supported');
 }
 
-interface Expected {
+interface ExpectedReply {
   readonly client: Principal;
   readonly server: Principal;
   readonly nonce: number;
@@ -197,7 +197,7 @@ interface Expected {
 }
 
 /** The ticket in the KDC's reply, which must be the one that was asked for. */
-function ticketIn(reply: Buffer, { client, server, nonce, key, usage }: Expected): Ticket {
+function ticketIn(reply: Buffer, { client, server, nonce, key, usage }: ExpectedReply): Ticket {
   const secret = unsealed(key, usage, get(reply, FIELD + 6));
   const names = elements(get(secret, FIELD + 10, SEQUENCE, FIELD + 1, SEQUENCE));
   const isFor = names.map(({ content }) => content.toString()).join('/');

@@ -1,6 +1,6 @@
 import { messageOf } from '../../base/assert';
 import { Arrivals } from './arrivals';
-import type { Ground, Prepared } from './ground';
+import type { LoadZnodes, PreparedRequest } from './loadZnodes';
 import { type Rates, Recorder } from './recorder';
 
 export interface LoadRates {
@@ -97,7 +97,7 @@ export class Generator {
   private readonly arrivals: readonly (readonly [Kind, Arrivals])[];
 
   constructor(
-    private readonly ground: Ground,
+    private readonly znodes: LoadZnodes,
     private readonly options: GeneratorOptions,
   ) {
     const isOpen = (kind: Kind): boolean => options[kind] > 0 && options[kind] < Infinity;
@@ -157,7 +157,8 @@ export class Generator {
       this.fail(`${MOST_WAITING} requests wait for an answer: no more are sent`);
       return;
     }
-    const { session, operation, args, logBytes }: Prepared = this.ground[READ_OR_WRITE[kind]]();
+    const { session, operation, args, logBytes }: PreparedRequest =
+      this.znodes[READ_OR_WRITE[kind]]();
     this.logBytes += logBytes;
     this.waiting++;
     // That timers are up to a tick late is no time of the ensemble.

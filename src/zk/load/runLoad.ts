@@ -7,7 +7,7 @@ import { Session } from '../engine/session';
 import { settingsOf } from '../engine/settings';
 import { ZkError } from '../errors';
 import { Generator, type GeneratorOptions } from './generator';
-import { type Contents, Ground } from './ground';
+import { type Contents, LoadZnodes } from './loadZnodes';
 
 /** A name that nobody else uses. */
 export const ownPath = (): ZPath => childPath(ROOT, `zkw-load-${randomBytes(4).toString('hex')}`);
@@ -24,25 +24,25 @@ export async function runLoad(
 ) {
   const settings = settingsOf(link);
   const sessions = Array.from({ length: options.sessions }, () => new Session(settings));
-  const ground = new Ground(top, options, sessions);
+  const znodes = new LoadZnodes(top, options, sessions);
   try {
     await Promise.all(sessions.map((session) => firstConnection(session, settings.hosts.length)));
-    await ground.prepare(client, options.signal);
-    return await new Generator(ground, options).run();
+    await znodes.prepare(client, options.signal);
+    return await new Generator(znodes, options).run();
   } finally {
     await Promise.all(sessions.map((session) => session.close()));
-    const error = await clear(ground, client);
+    const error = await clear(znodes, client);
     if (error) options.onError(`${top} could not be deleted: ${messageOf(error)}`);
   }
 }
 
 /** An ensemble that was asked for more than it can do may take a while. Returns why it failed. */
-async function clear(ground: Ground, client: ZkClient, attempts = 6): Promise<unknown> {
+async function clear(znodes: LoadZnodes, client: ZkClient, attempts = 6): Promise<unknown> {
   try {
-    await ground.clear(client);
+    await znodes.clear(client);
   } catch (error) {
     if (ZkError.is(error, 'NoNode')) return undefined;
-    return attempts > 1 ? clear(ground, client, attempts - 1) : error;
+    return attempts > 1 ? clear(znodes, client, attempts - 1) : error;
   }
   return undefined;
 }

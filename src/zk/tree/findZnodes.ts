@@ -8,7 +8,7 @@ import {
   type TextMatch,
 } from '../../domain/search';
 import { decodeUtf8 } from '../../domain/textCoding';
-import { decodeValue, type Decoded } from '../../domain/values/decode';
+import { decodeValue, type DecodedValue } from '../../domain/values/decode';
 import type { DecodeRule } from '../../domain/values/rules';
 import { baseName, type ZPath } from '../../domain/znode/path';
 import type { ZkReader } from '../client';
@@ -22,7 +22,7 @@ export interface ZnodeMatches {
   readonly inName: readonly TextMatch[];
   readonly inValue: readonly TextMatch[];
   /** The value as the editor shows it; undefined where it is no text or wasn't read. */
-  readonly value: Decoded | undefined;
+  readonly value: DecodedValue | undefined;
 }
 
 export interface FindOptions extends Pick<ReadTreeOptions, 'pacer' | 'onClosed'> {

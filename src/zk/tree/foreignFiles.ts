@@ -16,7 +16,7 @@ export interface ForeignTree {
   readonly hidden: readonly ZPath[];
 }
 
-interface Found {
+interface ForeignZnode {
   readonly path: string;
   readonly data: Uint8Array;
   readonly acl?: readonly AclEntry[];
@@ -71,7 +71,7 @@ interface NavigatorTree {
 }
 
 /** It has no word for null. */
-function navigatorZnodes({ h, t }: NavigatorTree): Found[] {
+function navigatorZnodes({ h, t }: NavigatorTree): ForeignZnode[] {
   const acl = h.acl.map(({ scheme, id, permissions }) => ({
     scheme,
     id,
@@ -86,7 +86,7 @@ interface ViewerNode {
   readonly encoding: 'utf8' | 'base64';
 }
 
-function viewerZnode({ path, data, encoding }: ViewerNode): Found {
+function viewerZnode({ path, data, encoding }: ViewerNode): ForeignZnode {
   return { path, data: encoding === 'base64' ? fromBase64(data) : encodeUtf8(data) };
 }
 
@@ -101,7 +101,10 @@ interface ListedNode {
   }[];
 }
 
-function listedZnode([path, { content, data = content, acls }]: [string, ListedNode]): Found {
+function listedZnode([path, { content, data = content, acls }]: [
+  string,
+  ListedNode,
+]): ForeignZnode {
   const acl = acls.map(({ perms, scheme = '', id }) => ({
     permissions: perms & ALL_PERMISSIONS,
     ...(typeof id === 'string' ? { scheme, id } : id),
@@ -111,7 +114,7 @@ function listedZnode([path, { content, data = content, acls }]: [string, ListedN
 }
 
 /** One JSON array a line: path, value. */
-function zekeZnodes(text: string): Found[] {
+function zekeZnodes(text: string): ForeignZnode[] {
   return text
     .split('\n')
     .filter((line) => line.trim() !== '')
@@ -122,8 +125,8 @@ function zekeZnodes(text: string): Found[] {
 }
 
 /** Of zktreeutil and ZooInspector: elements below the root that was exported. What they leave alone, and ephemerals, stay out. */
-function xmlZnodes(text: string): Found[] {
-  const found: Found[] = [];
+function xmlZnodes(text: string): ForeignZnode[] {
+  const found: ForeignZnode[] = [];
   const line: { readonly path: string; readonly isOut: boolean }[] = [];
   const parser = new SaxesParser();
   parser.on('error', (error) => {
@@ -148,7 +151,7 @@ const ZKUI_HIDDEN = 'SOPA/PIPA BLACKLISTED VALUE';
 
 /** `parent=name=value`, leaves only. */
 function zkuiTree(text: string): ForeignTree {
-  const found: Found[] = [];
+  const found: ForeignZnode[] = [];
   const deletes: ZPath[] = [];
   const hidden: ZPath[] = [];
   for (const line of text.split(/\r?\n/)) {
@@ -169,7 +172,7 @@ function zkuiTree(text: string): ForeignTree {
 }
 
 /** @param hasTop whether the first of them is what was exported, so that paths begin there */
-function treeOf(found: readonly Found[], hasTop: boolean): ForeignTree {
+function treeOf(found: readonly ForeignZnode[], hasTop: boolean): ForeignTree {
   const znodes = found
     .map(({ path, data, acl }) => ({ path: pathOf(path), data, acl }))
     .toSorted((a, b) => compareInTree(a.path, b.path));

@@ -60,7 +60,7 @@ export async function* readTree(
   start: ZPath,
   options: ReadTreeOptions,
 ): AsyncGenerator<FoundZnode> {
-  const reading = new Reading(client, start, options);
+  const reading = new TreeTraversal(client, start, options);
   try {
     for (;;) {
       const next = reading.next();
@@ -97,7 +97,7 @@ class Visit {
 }
 
 /** How large the data are that were read so far. */
-class Mean {
+class MeanDataSize {
   private count = 0;
   private bytes = 0;
 
@@ -114,14 +114,14 @@ class Mean {
 class Siblings {
   next: Item | undefined;
   private taken = 0;
-  private readonly mean = new Mean();
+  private readonly mean = new MeanDataSize();
 
   constructor(
     readonly parent: ZPath | undefined,
     readonly names: readonly string[],
     readonly depth: number,
     /** Of all znodes so deep. */
-    private readonly level: Mean,
+    private readonly level: MeanDataSize,
   ) {}
 
   get left(): number {
@@ -150,14 +150,14 @@ class Siblings {
   }
 }
 
-class Reading {
+class TreeTraversal {
   private head: Item | undefined;
   private open = 0;
   private ahead = 0;
   private bytesAhead = 0;
   private isOver = false;
   private hasBulkReads = true;
-  private readonly levels: Mean[] = [];
+  private readonly levels: MeanDataSize[] = [];
 
   constructor(
     private readonly client: TreeReader,
@@ -226,8 +226,8 @@ class Reading {
     return batch;
   }
 
-  private levelAt(depth: number): Mean {
-    return (this.levels[depth] ??= new Mean());
+  private levelAt(depth: number): MeanDataSize {
+    return (this.levels[depth] ??= new MeanDataSize());
   }
 
   private async read(batch: readonly Visit[]): Promise<void> {

@@ -6,7 +6,7 @@ import {
   layoutOutcome,
   layoutsOf,
 } from '../../../src/domain/capacity/ensemble/layouts';
-import { MOST_VOTERS } from '../../../src/domain/capacity/ensemble/quorum';
+import { MOST_VOTERS } from '../../../src/domain/quorum';
 import { isProblems } from '../../../src/domain/problem';
 
 const RATES = { serverDown: 0.001, zoneDown: 0.0005, commonCause: 0 };

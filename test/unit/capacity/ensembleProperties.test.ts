@@ -15,7 +15,7 @@ import {
   quantile,
 } from '../../../src/domain/capacity/ensemble/orderStatistic';
 import { HARDWARE } from '../../../src/domain/capacity/ensemble/presets';
-import { majority } from '../../../src/domain/capacity/ensemble/quorum';
+import { majority } from '../../../src/domain/quorum';
 import {
   slowQuorum,
   snapCountFor,

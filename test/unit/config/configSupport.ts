@@ -1,10 +1,10 @@
 import type { EnsembleInput } from '../../../src/domain/capacity/plan/inputFields';
 import { isProblems } from '../../../src/domain/problem';
 import { planFacts, type PlanFacts } from '../../../src/domain/config/facts';
-import { type ConfigFile, type Target, TARGETS } from '../../../src/domain/config/file';
+import { type ConfigFile, type ConfigTarget, TARGETS } from '../../../src/domain/config/file';
 import { merge } from '../../../src/domain/config/merge';
 import { configFiles, type WriteOptions } from '../../../src/domain/config/write';
-import type { Written } from '../../../src/domain/config/written';
+import type { WriteResult } from '../../../src/domain/config/writeResult';
 import { sample, type SAMPLES } from '../capacity/planSupport';
 
 const known = new Map<string, PlanFacts>();
@@ -30,13 +30,13 @@ export function sampleFacts(
 }
 
 const OPTIONS = {
-  targets: new Set<Target>(TARGETS),
+  targets: new Set<ConfigTarget>(TARGETS),
   planFile: 'cache.zkplan.json',
   name: 'zookeeper',
 };
 
 /** What is written beside the files of `existing`. */
-export function writtenOf(facts: PlanFacts, options: Partial<WriteOptions> = {}): Written {
+export function writtenOf(facts: PlanFacts, options: Partial<WriteOptions> = {}): WriteResult {
   const written = configFiles(facts, { ...OPTIONS, existing: new Map(), ...options });
   if (isProblems(written)) throw new Error(written[0]?.message);
   return written;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { isProblems } from '../../../src/domain/problem';
 import { configChanges } from '../../../src/domain/config/configChanges';
-import { SERVER_TARGETS, type Target } from '../../../src/domain/config/file';
+import { SERVER_TARGETS, type ConfigTarget } from '../../../src/domain/config/file';
 import { lintZooCfg } from '../../../src/domain/config/lint/lint';
 import { merge } from '../../../src/domain/config/merge';
 import { configFiles } from '../../../src/domain/config/write';
@@ -15,11 +15,15 @@ const alone = sampleFacts('queue', {
   survivesZoneLoss: false,
   outageGoalMinutesPerYear: 100_000,
 });
-const targets = new Set<Target>(SERVER_TARGETS);
+const targets = new Set<ConfigTarget>(SERVER_TARGETS);
 const OPTIONS = { targets, planFile: 'queue.zkplan.json', name: 'queue' };
 
 /** The files after a plan was written over those that are there. */
-function after(existing: Files, facts = three, chosen: readonly Target[] = SERVER_TARGETS): Files {
+function after(
+  existing: Files,
+  facts = three,
+  chosen: readonly ConfigTarget[] = SERVER_TARGETS,
+): Files {
   const map = new Map(Object.entries(existing));
   const files = filesOf(facts, { targets: new Set(chosen), existing: map });
   const texts = files.map((file) => [file.path, merge(map.get(file.path), file) ?? ''] as const);
@@ -241,10 +245,10 @@ describe('the dynamic file', () => {
       asked.push(...paths);
       return Promise.resolve(new Map());
     };
-    await configChanges(three, { ...OPTIONS, targets: new Set<Target>(['java']) }, read);
+    await configChanges(three, { ...OPTIONS, targets: new Set<ConfigTarget>(['java']) }, read);
     expect(asked).toEqual(['java.env']);
     const existing = new Map([['zoo.cfg', 'dynamicConfigFile=/opt/zoo.cfg.dynamic\n']]);
-    const others = new Set<Target>(['java', 'kubernetes', 'prometheus']);
+    const others = new Set<ConfigTarget>(['java', 'kubernetes', 'prometheus']);
     expect(isProblems(configFiles(three, { ...OPTIONS, targets: others, existing }))).toBe(false);
   });
 });

@@ -2,15 +2,15 @@ import { describe, expect, it } from 'vitest';
 import { isProblems } from '../../../src/domain/problem';
 import { configChanges } from '../../../src/domain/config/configChanges';
 import type { PlanFacts } from '../../../src/domain/config/facts';
-import type { Target } from '../../../src/domain/config/file';
+import type { ConfigTarget } from '../../../src/domain/config/file';
 import { configFiles } from '../../../src/domain/config/write';
-import type { WriteNote } from '../../../src/domain/config/written';
+import type { WriteNote } from '../../../src/domain/config/writeResult';
 import { fileOf, filesOf, sampleFacts } from './configSupport';
 
 const COMPOSE = 'docker-compose.yml';
 const KUBERNETES = 'kubernetes.yml';
 const OPTIONS = {
-  targets: new Set<Target>(['compose', 'kubernetes']),
+  targets: new Set<ConfigTarget>(['compose', 'kubernetes']),
   planFile: 'queue.zkplan.json',
   name: 'shop',
 };
@@ -105,7 +105,7 @@ describe.each([COMPOSE, KUBERNETES])('the voters of %s', (path) => {
 
 describe('the voters of ClickHouse Keeper', () => {
   const path = 'keeper/server.1.xml';
-  const options = { ...OPTIONS, targets: new Set<Target>(['keeper']) };
+  const options = { ...OPTIONS, targets: new Set<ConfigTarget>(['keeper']) };
 
   it.each([
     [3, 5, [4, 5], 'New: server 4 (zk4).'],

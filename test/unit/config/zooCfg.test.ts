@@ -1,13 +1,13 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import type { Target } from '../../../src/domain/config/file';
+import type { ConfigTarget } from '../../../src/domain/config/file';
 import { isName, nameFrom } from '../../../src/domain/config/names';
 import { cfgValue, parseZooCfg } from '../../../src/domain/config/zooCfgParse';
 import { WHITELIST } from '../../../src/zk/ensemble/refusal';
 import { fileOf, filesOf, mergedOf, sampleFacts } from './configSupport';
 
 describe('zoo.cfg', () => {
-  const cfgOf = (ensemble: object, ...targets: Target[]) =>
+  const cfgOf = (ensemble: object, ...targets: ConfigTarget[]) =>
     parseZooCfg(
       fileOf(filesOf(sampleFacts('queue', ensemble), { targets: new Set(targets) }), 'zoo.cfg')
         .text,

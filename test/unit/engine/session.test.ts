@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { Allowance } from '../../../src/zk/engine/dialer';
+import { DialBudget } from '../../../src/zk/engine/dialer';
 import { Capabilities } from '../../../src/zk/engine/capabilities';
 import { mapped } from '../../../src/zk/engine/dial';
 import { Fifo } from '../../../src/zk/engine/fifo';
@@ -82,7 +82,7 @@ describe('waits between attempts', () => {
 });
 
 test('the allowance: 5 attempts in the first ten seconds, 10 a minute from then on', () => {
-  const allowance = new Allowance();
+  const allowance = new DialBudget();
   const times: number[] = [];
   for (let now = 0; now < 130_000; now += allowance.waitMs(now)) {
     allowance.spend(1, now);

@@ -24,9 +24,9 @@ const ownerAddresses = (placement: Placement): string[] =>
   keys.map((key) => placement.servers[placement.ownerOf(key)]?.address ?? '');
 
 /** All points and ends of a ring as texts, which compare much faster than arrays. */
-function ringBytes({ layout }: Placement): string[] {
-  if (layout.kind !== 'ring') return [];
-  return [layout.points, layout.ends].flatMap(({ hi, lo, owners }) =>
+function ringBytes({ division }: Placement): string[] {
+  if (division.kind !== 'ring') return [];
+  return [division.points, division.ends].flatMap(({ hi, lo, owners }) =>
     [hi, lo ?? new Uint32Array(), owners].map((list) =>
       Buffer.from(list.buffer).toString('base64'),
     ),

@@ -2,7 +2,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { toHex64 } from '../../../src/domain/placement/hashes/limbs';
 import { murmur2 } from '../../../src/domain/placement/hashes/murmur';
 import { compositeIdHash } from '../../../src/domain/placement/hashes/solr';
-import { jumpBucket } from '../../../src/domain/placement/layout/jump';
+import { jumpBucket } from '../../../src/domain/placement/division/jump';
 import type { Options, Placement, Server } from '../../../src/domain/placement/types';
 import { bytesOf, published } from './fixtures';
 import { addresses, place } from './place';
@@ -81,9 +81,9 @@ describe('published numbers', () => {
       ...(names ? { name: String(from + i) } : {}),
     }));
   const ringText = (placement: Placement): string[] => {
-    const { layout } = placement;
-    if (layout.kind !== 'ring') return [];
-    const { hi, lo, owners } = layout.points;
+    const { division } = placement;
+    if (division.kind !== 'ring') return [];
+    const { hi, lo, owners } = division.points;
     return [...hi].map((upper, i) => {
       const port = placement.servers[owners[i] ?? 0]?.address.split(':')[1] ?? '';
       return `${port}:${BigInt(`0x${toHex64(upper, lo?.[i] ?? 0)}`)}`;
@@ -109,7 +109,7 @@ describe('published numbers', () => {
     const counts = [0, 0, 0];
     for (let i = 0n; i < 6000n; i++) {
       const hash = i * step;
-      const owner = placement.layout.find(Number(hash >> 32n), Number(hash & 0xffffffffn));
+      const owner = placement.division.find(Number(hash >> 32n), Number(hash & 0xffffffffn));
       counts[owner] = (counts[owner] ?? 0) + 1;
     }
     same(counts, published.envoy_ring_large_weights_1_2_3_min6144_counts6000);

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { byScript, findCompose, findInstallations } from '../../../src/zk/local/programs';
 import type { LocalProcess, LocalSetup } from '../../../src/ui/plan/local/choice';
 import { currentServers, type LocalServer, readServer } from '../../../src/ui/plan/local/setup';
-import { countTogether, type Standing } from '../../../src/zk/local/standing';
+import { countTogether, type LocalServerStatus } from '../../../src/zk/local/serverStatus';
 import { type LocalPorts, startLocal } from '../../../src/ui/plan/local/startLocal';
 import { startOrder } from '../../../src/ui/plan/local/startOrder';
 import { type Answer, ScriptedUser } from '../../fakes/userInput';
@@ -179,7 +179,10 @@ describe('starting a local ensemble', () => {
   const files = ['/w/docker-compose.yml', '/w/docker-compose.override.yml'] as const;
   const compose: LocalSetup = { kind: 'compose', files };
   const docker = { program: '/usr/bin/docker', args: ['compose'] };
-  const standing = (mode: Standing['mode']): Standing => ({ mode, conf: undefined });
+  const status = (mode: LocalServerStatus['mode']): LocalServerStatus => ({
+    mode,
+    conf: undefined,
+  });
   const never = new Promise<never>(() => undefined);
 
   function run(
@@ -207,7 +210,7 @@ describe('starting a local ensemble', () => {
       check: () => Promise.resolve({ clientPorts: [2181], held: [] }),
       ask: (port) =>
         Promise.resolve(
-          started.length > 0 ? standing(port === 21_811 ? 'leader' : 'follower') : undefined,
+          started.length > 0 ? status(port === 21_811 ? 'leader' : 'follower') : undefined,
         ),
       ...more,
     });
@@ -231,7 +234,7 @@ describe('starting a local ensemble', () => {
 
   it('starts nothing beside another ZooKeeper', async () => {
     const elsewhere = new Map([['dataDir', join(tmpdir(), 'version-2')]]);
-    for (const other of [standing('leader'), { ...standing('leader'), conf: elsewhere }]) {
+    for (const other of [status('leader'), { ...status('leader'), conf: elsewhere }]) {
       const ask = (port: number) => Promise.resolve(port === 21_812 ? other : undefined);
       const { outcome, started } = run([{ pick: 'Servers in /w/local' }], { ask });
       await expect(outcome).rejects.toThrow(/^Port 21812 is taken by another ZooKeeper/);
@@ -245,7 +248,7 @@ describe('starting a local ensemble', () => {
         setups: [compose],
         compose: docker,
         check: () => Promise.resolve({ clientPorts: [2181], held }),
-        ask: () => Promise.resolve(standing('standalone')),
+        ask: () => Promise.resolve(status('standalone')),
       });
     expect(await again([2181]).outcome).toBe('127.0.0.1:2181');
     await expect(again([]).outcome).rejects.toThrow(/^Port 2181 is taken/);
@@ -318,7 +321,7 @@ describe('starting a local ensemble', () => {
       ask: (port) => {
         if (started.length === 0) return Promise.resolve(undefined);
         stop.abort();
-        return Promise.resolve(standing(port === 21_813 ? 'leader' : 'follower'));
+        return Promise.resolve(status(port === 21_813 ? 'leader' : 'follower'));
       },
     };
     await expect(run([{ pick: 'Servers in /w/local' }], more, stop).outcome).rejects.toThrow(

@@ -12,7 +12,7 @@ import {
 } from '../../../src/domain/capacity/plan/paths';
 import { PlanPlaces } from '../../../src/domain/capacity/plan/places';
 import { isProblems } from '../../../src/domain/problem';
-import { initialOf, saidIn, valueOf } from '../../../src/domain/capacity/report/said';
+import { initialOf, sentencesIn, valueOf } from '../../../src/domain/capacity/report/sentences';
 import { reportOf } from '../../../src/domain/capacity/report/report';
 import { planned, sample, SAMPLES, sampleText } from '../capacity/planSupport';
 
@@ -59,17 +59,17 @@ describe('changing a plan', () => {
 
 describe('what the page of a plan says', () => {
   it('is what a person said, as people write it', () => {
-    const { groups } = saidIn(SOLR);
+    const { groups } = sentencesIn(SOLR);
     expect(groups.map(({ title, inputs }) => [title, ...inputs.map((one) => one.text)])).toEqual([
       ['SolrCloud', '6', '20', '2', '2'],
       ['Ensemble', '3', 'true', 'nvme'],
     ]);
-    const { groups: cache } = saidIn(sampleText('cache'));
+    const { groups: cache } = sentencesIn(sampleText('cache'));
     const texts = cache.flatMap(({ inputs }) =>
       inputs.map(({ label, text }) => `${text} ${label}`),
     );
     expect(texts).toEqual(expect.arrayContaining(['120k/s gets', '1.2 kB item size', '8 slots']));
-    const { groups: queue } = saidIn(sampleText('queue'));
+    const { groups: queue } = sentencesIn(sampleText('queue'));
     expect(queue[0]?.inputs.at(-1)?.label).toBe('offsets in ZooKeeper');
   });
 
@@ -88,7 +88,7 @@ describe('what the page of a plan says', () => {
   });
 
   it('offers everything else that can be said, each with a value that fits', () => {
-    const { more } = saidIn(SOLR);
+    const { more } = sentencesIn(SOLR);
     expect(more.map(({ path }) => path)).toEqual(
       expect.arrayContaining([
         'uses.clickhouse',
@@ -100,7 +100,7 @@ describe('what the page of a plan says', () => {
     for (const { path } of more) {
       const text = apply(SOLR, [{ path: parsePath(path), value: initialOf(path) }]);
       expect(isProblems(parsePlan(text)), path).toBe(false);
-      const said = saidIn(text).groups.flatMap(({ inputs }) => inputs.map((one) => one.path));
+      const said = sentencesIn(text).groups.flatMap(({ inputs }) => inputs.map((one) => one.path));
       expect(
         said.some((one) => one.startsWith(path)),
         path,
@@ -117,9 +117,9 @@ describe('what the page of a plan says', () => {
   it('has the servers of a pool among it', () => {
     const cache = apply(SOLR, [{ path: ['uses', 'cache'], value: initialOf('uses.cache') }]);
     const servers = 'pool.instanceTypes';
-    expect(saidIn(cache).more.map(({ path }) => path)).toContain(servers);
+    expect(sentencesIn(cache).more.map(({ path }) => path)).toContain(servers);
     const text = apply(cache, [{ path: parsePath(servers), value: initialOf(servers) }]);
-    const { groups, more } = saidIn(text);
+    const { groups, more } = sentencesIn(text);
     expect(groups.flatMap(({ inputs }) => inputs.map((one) => one.text))).toContain('10k/s');
     expect(more.map(({ path }) => path)).toContain('pool.instanceTypes[0].slots');
   });
@@ -152,7 +152,7 @@ describe('what the page of a plan says', () => {
       fc.property(fc.constantFrom(...places), fc.jsonValue(), (path, value) => {
         const text = JSON.stringify(withValueAt(JSON.parse(SOLR), path, value));
         const { outcome } = reportOf(text);
-        if (outcome.kind === 'plan') expect(saidIn(text).groups.length).toBeGreaterThan(0);
+        if (outcome.kind === 'plan') expect(sentencesIn(text).groups.length).toBeGreaterThan(0);
       }),
       { numRuns: 100 },
     );

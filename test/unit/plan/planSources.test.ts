@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { observe } from '../../../src/domain/capacity/live/observation';
-import { cfgInputs } from '../../../src/domain/capacity/plan/cfgInputs';
-import { type FoundInput, measuredInputs } from '../../../src/domain/capacity/plan/measuredInputs';
+import { observe } from '../../../src/domain/live/observation';
+import { cfgInputs } from '../../../src/domain/live/cfgInputs';
+import { type FoundInput, measuredInputs } from '../../../src/domain/live/measuredInputs';
 import { readPlan } from '../../../src/domain/capacity/plan/document';
 import { fieldAt, pathText } from '../../../src/domain/capacity/plan/paths';
 import { isProblems, type Problem } from '../../../src/domain/problem';

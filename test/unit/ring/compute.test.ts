@@ -45,7 +45,7 @@ describe('what a ring shows', () => {
     expect(view.virtualNodes).toBe(480);
     const size = 2 ** 32 / view.space.length;
     expect([...view.space]).toEqual(
-      Array.from(view.space, (_, i) => placement.layout.find((i + 0.5) * size, 0)),
+      Array.from(view.space, (_, i) => placement.division.find((i + 0.5) * size, 0)),
     );
   });
 

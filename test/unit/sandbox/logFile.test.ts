@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { Happenings } from '../../../src/sandbox/dataFolder/happenings';
+import { NotableEvents } from '../../../src/sandbox/dataFolder/notableEvents';
 import { readLog, type LogEntry } from '../../../src/sandbox/dataFolder/logFile';
 import type { Change } from '../../../src/sandbox/dataFolder/transaction';
 import { OpCode } from '../../../src/zk/engine/protocol';
@@ -31,15 +31,15 @@ it.each([
 });
 
 it('tells what went with a session, also from logs of 3.5, which have no list of it', () => {
-  const happenings = new Happenings();
+  const events = new NotableEvents();
   const add = (type: number, cxid: number, changes: readonly Change[]): void => {
     const entry = { type, cxid, session: 7n, zxid: 1n, time: 0 } as LogEntry;
     const endsSession = type === OpCode.closeSession;
-    happenings.add(entry, { changes, endsSession, digest: undefined });
+    events.add(entry, { changes, endsSession, digest: undefined });
   };
   const made = { type: 'create', data: new Uint8Array(0), acl: [], parentCreations: 1 } as const;
   for (const path of ['/gone', '/a', '/b']) add(OpCode.create, 1, [{ ...made, path, owner: 7n }]);
   add(OpCode.delete, 2, [{ type: 'delete', path: '/gone' }]);
   add(OpCode.closeSession, 0, []);
-  expect(happenings.found).toMatchObject([{ kind: 'expired', path: '/a', count: 2 }]);
+  expect(events.found).toMatchObject([{ kind: 'expired', path: '/a', count: 2 }]);
 });

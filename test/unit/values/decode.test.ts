@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { deflateSync, gzipSync, gunzipSync, inflateSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { decodeValue, type Decoded } from '../../../src/domain/values/decode';
+import { decodeValue, type DecodedValue } from '../../../src/domain/values/decode';
 import { encodeValue } from '../../../src/domain/values/encode';
 import { keepGzipHeader } from '../../../src/domain/values/gzip';
 import { STEPS } from '../../../src/domain/values/layers';
@@ -10,8 +10,8 @@ import { zlibCodecs } from '../../../src/zk/zlibCodecs';
 import { anyCharacter } from '../anyCharacter';
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
-const textOf = ({ bytes }: Decoded): string => new TextDecoder('utf-8').decode(bytes);
-const decode = (data: Uint8Array, rules: readonly DecodeRule[] = []): Decoded =>
+const textOf = ({ bytes }: DecodedValue): string => new TextDecoder('utf-8').decode(bytes);
+const decode = (data: Uint8Array, rules: readonly DecodeRule[] = []): DecodedValue =>
   decodeValue('/app/config', data, rules, zlibCodecs);
 const rule = (entry: object): DecodeRule[] => {
   const { rules, problems } = parseRules([{ pattern: '**', ...entry }]);
@@ -103,8 +103,8 @@ describe('decodeValue', () => {
     ['carriageReturns', utf8('a\rb'), []],
     ['mixedLineEnds', gzipSync('a\r\nb\n'), []],
     ['trailingBytes', Buffer.concat([gzipSync('a'), Buffer.from([0, 0])]), []],
-    ['layout', utf8('aG\nVsbG8='), [{ chain: ['base64'] }]],
-    ['layout', utf8('aGVsbG9='), [{ chain: ['base64'] }]],
+    ['base64Style', utf8('aG\nVsbG8='), [{ chain: ['base64'] }]],
+    ['base64Style', utf8('aGVsbG9='), [{ chain: ['base64'] }]],
     ['rule', utf8('not gzip'), [{ chain: ['gzip'] }]],
     ['rule', Uint8Array.of(0x68, 0x69), [{ chain: ['base64', 'gzip'] }]],
     // Two codes of one character: NEC row 13 and IBM's extension both have it.

@@ -4,7 +4,7 @@ import { ROOT } from '../../../src/domain/znode/path';
 import type { ZkClient } from '../../../src/zk/client';
 import { Arrivals } from '../../../src/zk/load/arrivals';
 import { Generator } from '../../../src/zk/load/generator';
-import { Ground } from '../../../src/zk/load/ground';
+import { LoadZnodes } from '../../../src/zk/load/loadZnodes';
 import { Recorder } from '../../../src/zk/load/recorder';
 
 /** When requests are due within some seconds. */
@@ -84,9 +84,9 @@ describe('a generator', () => {
       session: { submit: (_operation: unknown, _args: unknown, done: () => void) => submit(done) },
       logBytes: 1_000,
     };
-    const ground = { read: () => request, write: () => request } as unknown as Ground;
+    const znodes = { read: () => request, write: () => request } as unknown as LoadZnodes;
     const onSecond = vi.fn();
-    const running = new Generator(ground, {
+    const running = new Generator(znodes, {
       ...{ reads: 0, writes: 0, ...rates, onSecond },
       ...{ seconds: 5, sessions: 1, mostLogBytes: 1_000_000 },
       signal: new AbortController().signal,
@@ -138,6 +138,6 @@ it('a load that is stopped makes no further znodes', async () => {
   });
   const client = { create: vi.fn(), transaction } as unknown as ZkClient;
   const contents = { znodes: 1_000, sizeBytes: 10, watches: 0, ephemerals: 0 };
-  await new Ground(ROOT, contents, []).prepare(client, stop.signal);
+  await new LoadZnodes(ROOT, contents, []).prepare(client, stop.signal);
   expect(transaction).toHaveBeenCalledTimes(1);
 });

@@ -7,7 +7,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import { readAdminCommand } from '../../../src/zk/adminServer';
 import { saveSnapshot } from '../../../src/zk/adminSnapshot';
 import { sendFourLetterWord } from '../../../src/zk/fourLetterWords';
-import { askStanding } from '../../../src/zk/local/standing';
+import { askStatus } from '../../../src/zk/local/serverStatus';
 import type { ServerCommandOptions } from '../../../src/zk/serverExchange';
 
 const HOST = '127.0.0.1';
@@ -153,8 +153,8 @@ test('a server of this machine that answers late is not taken for none', async (
     vi.advanceTimersByTime(4_000);
     socket.end('Zookeeper version: 3.8.0\nMode: leader\n');
   });
-  const standing = await askStanding(busy.port, new AbortController().signal);
-  expect(standing).toMatchObject({ mode: 'leader' });
+  const status = await askStatus(busy.port, new AbortController().signal);
+  expect(status).toMatchObject({ mode: 'leader' });
 });
 
 test('a server without a quorum gives no snapshot, however new it is', async () => {

@@ -1,10 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { Vicinity } from '../../../src/zk/ensemble/vicinity';
+import { TrustedHosts } from '../../../src/zk/ensemble/trustedHosts';
 
 async function has(connectString: string, host: string, address = host): Promise<boolean> {
-  const vicinity = new Vicinity({ connectString, addressMap: { 'zk9:2181': '127.0.0.1:1' } });
-  await vicinity.locate();
-  return vicinity.has(host, address);
+  const trustedHosts = new TrustedHosts({
+    connectString,
+    addressMap: { 'zk9:2181': '127.0.0.1:1' },
+  });
+  await trustedHosts.locate();
+  return trustedHosts.has(host, address);
 }
 
 describe('whom servers may send us to', () => {

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { recogniseLayout } from '../../../src/domain/znode/layout';
+import { recognizeRecipe } from '../../../src/domain/znode/recognizeRecipe';
 import type { ZnodeStat } from '../../../src/domain/znode/stat';
 import { anyCharacter } from '../anyCharacter';
 
@@ -43,21 +43,21 @@ describe('recogniseLayout of locks, latches and elections', () => {
     ['Solr', 'election', [`720575-h:8983_solr-n_${n(5)}`, `720571-g:8983_solr-n_${n(6)}`]],
   ] as const)('marks the first in line of %s', (_, kind, order) => {
     const layout = { kind, holders: [order[0]], order };
-    expect(recogniseLayout('x', order)).toEqual(layout);
-    expect(recogniseLayout('x', [...order].reverse())).toEqual(layout);
+    expect(recognizeRecipe('x', order)).toEqual(layout);
+    expect(recognizeRecipe('x', [...order].reverse())).toEqual(layout);
   });
 
   it.each(['leader', 'leader-selector', 'myElection', 'ELECT'])(
     'calls a lock below %s an election',
     (parent) => {
-      expect(recogniseLayout(parent, [`_c_${u1}-lock-${n(1)}`])?.kind).toBe('election');
-      expect(recogniseLayout(parent, [`${h1}__lock__${n(1)}`])?.kind).toBe('election');
+      expect(recognizeRecipe(parent, [`_c_${u1}-lock-${n(1)}`])?.kind).toBe('election');
+      expect(recognizeRecipe(parent, [`${h1}__lock__${n(1)}`])?.kind).toBe('election');
     },
   );
 
   it('keeps the kind of a latch or queue whatever the parent is called', () => {
-    expect(recogniseLayout('leader', [`_c_${u1}-latch-${n(1)}`])?.kind).toBe('latch');
-    expect(recogniseLayout('elected', [`qn-${n(1)}`])?.kind).toBe('queue');
+    expect(recognizeRecipe('leader', [`_c_${u1}-latch-${n(1)}`])?.kind).toBe('latch');
+    expect(recognizeRecipe('elected', [`qn-${n(1)}`])?.kind).toBe('queue');
   });
 });
 
@@ -68,22 +68,22 @@ describe('recogniseLayout of read/write locks', () => {
   it('names all readers before the first writer', () => {
     const order = [read(u1, 1), read(u2, 2), write(u1, 3), read(u1, 4)];
     const layout = { kind: 'readWriteLock', holders: order.slice(0, 2), order };
-    expect(recogniseLayout('x', [...order].reverse())).toEqual(layout);
+    expect(recognizeRecipe('x', [...order].reverse())).toEqual(layout);
   });
 
   it('names all when there are readers only', () => {
     const order = [read(u1, 1), read(u2, 2)];
-    expect(recogniseLayout('x', order)?.holders).toEqual(order);
+    expect(recognizeRecipe('x', order)?.holders).toEqual(order);
   });
 
   it('names one writer', () => {
     const order = [write(u1, 1), write(u2, 2), read(u1, 3)];
-    expect(recogniseLayout('x', order)?.holders).toEqual([write(u1, 1)]);
+    expect(recognizeRecipe('x', order)?.holders).toEqual([write(u1, 1)]);
   });
 
   it("names a Curator writer and its own read node, which has the writer's sequence", () => {
     const order = [write(u1, 5), read(u2, 5), read(u1, 6)];
-    expect(recogniseLayout('x', [...order].reverse())).toMatchObject({
+    expect(recognizeRecipe('x', [...order].reverse())).toMatchObject({
       holders: order.slice(0, 2),
       order,
     });
@@ -95,11 +95,11 @@ describe('recogniseLayout of read/write locks', () => {
     ['the recipe with guid', `${u1}-read-${n(1)}`, `${u2}-write-${n(2)}`],
   ])('knows those of %s', (_, reader, writer) => {
     const layout = { kind: 'readWriteLock', holders: [reader], order: [reader, writer] };
-    expect(recogniseLayout('x', [writer, reader])).toEqual(layout);
+    expect(recognizeRecipe('x', [writer, reader])).toEqual(layout);
   });
 
   it('is no election', () => {
-    expect(recogniseLayout('leader', [read(u1, 1)])?.kind).toBe('readWriteLock');
+    expect(recognizeRecipe('leader', [read(u1, 1)])?.kind).toBe('readWriteLock');
   });
 });
 
@@ -112,13 +112,13 @@ describe('recogniseLayout of queues', () => {
     ['kazoo by priority', [`entry-005-${n(9)}`, `entry-100-${n(1)}`]],
   ] as const)('orders the queue of %s', (_, order) => {
     const layout = { kind: 'queue', holders: [], order };
-    expect(recogniseLayout('x', [...order].reverse())).toEqual(layout);
+    expect(recognizeRecipe('x', [...order].reverse())).toEqual(layout);
   });
 
   it('knows that entries are persistent', () => {
     const name = `queue-${n(1)}`;
-    expect(recogniseLayout('x', [name], stats([name, false]))?.kind).toBe('queue');
-    expect(recogniseLayout('x', [name], stats([name, true]))).toBeUndefined();
+    expect(recognizeRecipe('x', [name], stats([name, false]))?.kind).toBe('queue');
+    expect(recognizeRecipe('x', [name], stats([name, true]))).toBeUndefined();
   });
 });
 
@@ -126,13 +126,13 @@ describe('recogniseLayout with stats', () => {
   const [first, second] = [`lock-${n(1)}`, `lock-${n(2)}`];
 
   it('wants an ephemeral contender', () => {
-    expect(recogniseLayout('x', [first, second], stats([first, false]))).toBeUndefined();
-    expect(recogniseLayout('x', [first, second], stats([first, true]))?.holders).toEqual([first]);
+    expect(recognizeRecipe('x', [first, second], stats([first, false]))).toBeUndefined();
+    expect(recognizeRecipe('x', [first, second], stats([first, true]))?.holders).toEqual([first]);
   });
 
   it('names nobody behind a persistent contender, which blocks the others', () => {
     const known = stats([first, false], [second, true]);
-    expect(recogniseLayout('x', [first, second], known)).toMatchObject({
+    expect(recognizeRecipe('x', [first, second], known)).toMatchObject({
       holders: [],
       order: [first, second],
     });
@@ -141,11 +141,11 @@ describe('recogniseLayout with stats', () => {
   it('looks past a persistent reader, which blocks no reader', () => {
     const readers = [`read-${n(1)}`, `read-${n(2)}`, `read-${n(3)}`] as const;
     const known = stats([readers[0], false], [readers[1], true]);
-    expect(recogniseLayout('x', readers, known)?.holders).toEqual(readers.slice(1));
+    expect(recognizeRecipe('x', readers, known)?.holders).toEqual(readers.slice(1));
   });
 
   it('ignores the stats of others', () => {
-    expect(recogniseLayout('x', [first], stats(['other', false]))?.holders).toEqual([first]);
+    expect(recognizeRecipe('x', [first], stats(['other', false]))?.holders).toEqual([first]);
   });
 });
 
@@ -166,13 +166,13 @@ describe('recogniseLayout of anything else', () => {
     [[`queue-5${n(1)}`]],
     [['2024010112', '2024010113']],
   ])('sees nothing in %j', (children) => {
-    expect(recogniseLayout('locks', children)).toBeUndefined();
+    expect(recognizeRecipe('locks', children)).toBeUndefined();
   });
 
   it('lets one of ten children be a stray, and leaves it out', () => {
     const locks = Array.from({ length: 9 }, (_, i) => `lock-${n(i)}`);
-    expect(recogniseLayout('x', ['config', ...locks])?.order).toEqual(locks);
-    expect(recogniseLayout('x', ['config', ...locks.slice(1)])).toBeUndefined();
+    expect(recognizeRecipe('x', ['config', ...locks])?.order).toEqual(locks);
+    expect(recognizeRecipe('x', ['config', ...locks.slice(1)])).toBeUndefined();
   });
 
   it('names only children, each once, whatever they are called', () => {
@@ -180,7 +180,7 @@ describe('recogniseLayout of anything else', () => {
     const children = fc.uniqueArray(fc.oneof(part, fc.string({ unit: anyCharacter })));
     fc.assert(
       fc.property(children, (names) => {
-        const layout = recogniseLayout('x', names);
+        const layout = recognizeRecipe('x', names);
         if (layout === undefined) return;
         expect(new Set(layout.order).size).toBe(layout.order.length);
         expect(names).toEqual(expect.arrayContaining([...layout.order]));
@@ -191,6 +191,6 @@ describe('recogniseLayout of anything else', () => {
 
   it('takes linear time for hostile names', () => {
     const names = [`${'-n_'.repeat(300_000)}${n(1)}`, `${'-'.repeat(900_000)}n_${n(2)}x`];
-    expect(recogniseLayout('x', names)).toBeUndefined();
+    expect(recognizeRecipe('x', names)).toBeUndefined();
   });
 });

@@ -1,5 +1,5 @@
 import { atLeast, binomial, type Counts, convolve } from './binomial';
-import { tolerated } from './quorum';
+import { tolerated } from '../../quorum';
 
 /** A mean year of 365.25 days. */
 export const MINUTES_A_YEAR = 525_960;

@@ -9,7 +9,7 @@ import {
   type LayoutOutcome,
   layoutsOf,
 } from './layouts';
-import { MOST_VOTERS } from './quorum';
+import { MOST_VOTERS } from '../../quorum';
 
 /** What a layout has to do. */
 export interface LayoutGoal {

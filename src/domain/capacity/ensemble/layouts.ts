@@ -1,5 +1,5 @@
 import { MINUTES_A_YEAR, withCommonCause, zonesUnavailability } from './availability';
-import { tolerated } from './quorum';
+import { tolerated } from '../../quorum';
 
 /** Failure probabilities of servers and zones, each 0–1. */
 export interface FailureRates {

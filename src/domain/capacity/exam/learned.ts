@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { percent } from '../../numbers';
 import { writeThroughput } from '../ensemble/throughput';
-import type { Measured } from '../live/calibrate';
+import type { CalibratedInput } from '../../live/calibrate';
 import type { Evaluation } from '../plan/evaluate';
 import type { PlanInput } from '../plan/inputFields';
 import { type Exam, isDisturbed } from './exam';
@@ -11,7 +11,11 @@ import { costsHere } from './predict';
 const THREE = { voters: 3, observers: 0, leaderServes: true };
 
 /** What an exam knows of the inputs of its plan that no running server reports, or not as exactly. */
-export function learned({ ensemble }: PlanInput, planned: Evaluation, exam: Exam): Measured[] {
+export function learned(
+  { ensemble }: PlanInput,
+  planned: Evaluation,
+  exam: Exam,
+): CalibratedInput[] {
   const { machine, promises, at } = exam;
   const costs = costsHere(planned, machine);
   const stall = promises.find(({ name }) => name === 'leaderLoss')?.measured ?? 0;

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { DEFAULT_MAX_BUFFER } from '../ensemble/limits';
 import { DISKS, HARDWARE } from '../ensemble/presets';
-import { MOST_VOTERS } from '../ensemble/quorum';
+import { MOST_VOTERS } from '../../quorum';
 import { choice, count, flag, group, open, part, real, share, whole } from './fields';
 
 const MIB = 2 ** 20;

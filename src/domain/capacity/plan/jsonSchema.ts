@@ -46,13 +46,13 @@ export function schemaOf(field: Field): Schema {
   }
 }
 
-interface Proposed {
+interface SchemaSuggestions {
   readonly default?: unknown;
   readonly isOpen?: true;
   readonly typical?: readonly unknown[];
 }
 
-function defaultOf({ default: value, isOpen, typical }: Proposed): Schema {
+function defaultOf({ default: value, isOpen, typical }: SchemaSuggestions): Schema {
   if (value !== undefined && !isOpen) return { default: value, examples: [value] };
   return typical ? { examples: typical } : {};
 }

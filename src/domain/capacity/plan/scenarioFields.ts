@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { count, flag, list, type NumberField, optional, part, real, share, whole } from './fields';
 
-type Typical = readonly [number, number];
+type TypicalRange = readonly [number, number];
 const perSecond = (help: string, asked: Pick<NumberField, 'typical' | 'example'> = {}) =>
   real(help, { most: 1e9, default: 0, ...asked });
-const needed = (help: string, typical: Typical, example: number) =>
+const needed = (help: string, typical: TypicalRange, example: number) =>
   real(help, { least: 1e-3, most: 1e9, typical, example });
 
 /** Less data than this is a number without its unit. */

@@ -126,7 +126,7 @@ export interface ReportInput {
 }
 
 /** What a person said, and what else there is to say. */
-export interface ReportSaid {
+export interface ReportSentences {
   readonly groups: readonly {
     readonly path: string;
     readonly title: string;

@@ -31,7 +31,7 @@ export const PROFILES = {
 type Profiles = typeof PROFILES;
 export type ProfileName = keyof Profiles;
 type ProfileFields = { readonly [K in ProfileName]: OptionalField<Profiles[K]['asks']> };
-export type SaidOfProfiles = GroupOf<ProfileFields>;
+export type UseInputs = GroupOf<ProfileFields>;
 
 /** What a plan may say of each of them. */
 export const profileFields = Object.fromEntries(
@@ -68,7 +68,7 @@ export function loadOf(use: UseLoad, factor: number): ZooKeeperLoad {
 }
 
 /** What each system of a plan does to ZooKeeper. */
-export function profileLoads(uses: SaidOfProfiles): NamedLoad[] {
+export function profileLoads(uses: UseInputs): NamedLoad[] {
   return (Object.keys(PROFILES) as ProfileName[]).flatMap((name) => {
     const said = uses[name];
     if (said === undefined) return [];

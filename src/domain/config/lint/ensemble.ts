@@ -1,4 +1,4 @@
-import { majority } from '../../capacity/ensemble/quorum';
+import { majority } from '../../quorum';
 import {
   addressesOf,
   isAnyAddress,

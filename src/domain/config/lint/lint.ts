@@ -14,7 +14,7 @@ export interface NearbyPlan {
 }
 
 /** What is known besides the text. */
-export interface Surroundings {
+export interface LintContext {
   readonly plan?: NearbyPlan | undefined;
   /** Whether the folders of data and log lie on one device of this machine. */
   readonly isOneDevice?: boolean | undefined;
@@ -24,7 +24,7 @@ export interface Surroundings {
 export function lintZooCfg(
   text: string,
   isDynamic: boolean,
-  { plan, isOneDevice = false }: Surroundings = {},
+  { plan, isOneDevice = false }: LintContext = {},
 ): Finding[] {
   const cfg = parseZooCfg(text);
   const parts = [

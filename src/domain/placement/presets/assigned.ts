@@ -6,8 +6,8 @@ import { murmur2Kafka } from '../hashes/murmur';
 import { murmur3x64 } from '../hashes/murmur64';
 import { compositeIdHash } from '../hashes/solr';
 import { hashTag } from '../hashes/tags';
-import { RingLayout } from '../layout/ring';
-import { Table } from '../layout/table';
+import { HashRing } from '../division/ring';
+import { Table } from '../division/table';
 import type { Preset } from '../types';
 import { noArcs, partitionCells, rangeArcs, slotCells, tokenArcs } from './assignment';
 import { choice, number, text, whole } from './options';
@@ -27,7 +27,7 @@ function slots(input: Input, key: KeyHash32, count: number): Rules {
     key,
     answer: (hi) => String(hi % count),
     space: {
-      kind: 'layout',
+      kind: 'division',
       build: () => new Table(slotCells(input, count), key.range),
     },
   };
@@ -39,7 +39,7 @@ function partitions(input: Input, key: KeyHash32): Rules {
     key,
     answer: (hi) => String(hi % count),
     space: {
-      kind: 'layout',
+      kind: 'division',
       build: () => new Table(partitionCells(input, count), key.range),
     },
   };
@@ -152,10 +152,10 @@ export const assigned: readonly Definition[] = [
       key: hash32('compositeId', (bytes, length) => (compositeIdHash(bytes, length) ^ SIGN) >>> 0),
       answer: (hi) => toHex32(hi ^ SIGN),
       space: {
-        kind: 'layout',
+        kind: 'division',
         build: () => {
           const arcs = rangeArcs(input);
-          return arcs instanceof Array ? arcs : new RingLayout(arcs, 'ge');
+          return arcs instanceof Array ? arcs : new HashRing(arcs, 'ge');
         },
       },
     }),
@@ -178,8 +178,8 @@ export const assigned: readonly Definition[] = [
       key: cassandraToken,
       answer: (hi, lo) => BigInt.asIntN(64, BigInt(`0x${toHex64(hi ^ SIGN, lo)}`)).toString(),
       space: {
-        kind: 'layout',
-        build: () => new RingLayout(tokenArcs(input) ?? noArcs(64), 'ge'),
+        kind: 'division',
+        build: () => new HashRing(tokenArcs(input) ?? noArcs(64), 'ge'),
       },
     }),
   },

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import { NOBODY } from '../layout/layout';
-import type { Points } from '../layout/points';
-import { pick, sortedOrder } from '../layout/sort';
+import { NOBODY } from '../division/division';
+import type { Points } from '../division/points';
+import { pick, sortedOrder } from '../division/sort';
 import type { Problem } from '../../problem';
 import type { Input } from './rules';
 
-/** Layouts from assignments that `parseAssignment` has checked. Owners are found by address or name. */
+/** Divisions from assignments that `parseAssignment` has checked. Owners are found by address or name. */
 function ownerIndex({ all }: Input): (owner: string | null | undefined) => number {
   const indexes = new Map<string, number>();
   for (const { server, index } of all) {

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { xxHash64 } from '../hashes/xxHash64';
-import { buildPoints, type Member } from '../layout/points';
-import { RingLayout } from '../layout/ring';
+import { buildPoints, type Member } from '../division/points';
+import { HashRing } from '../division/ring';
 import { encodeUtf8 } from '../../textCoding';
 import type { Problem } from '../../problem';
 
@@ -28,7 +28,7 @@ export function boundedCells(
       },
     ];
   }
-  const ring = new RingLayout(
+  const ring = new HashRing(
     buildPoints(
       {
         bits: 64,

@@ -1,4 +1,4 @@
-import { type Member } from '../layout/points';
+import { type Member } from '../division/points';
 import { weightOf } from './rules';
 
 /** Rules for the number of points per server. Rounding is part of the rule: it decides placements. */

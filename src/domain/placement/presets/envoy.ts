@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import { remainder } from '../hashes/limbs';
 import { murmur2x64 } from '../hashes/murmur64';
 import { xxHash64 } from '../hashes/xxHash64';
-import { type Member } from '../layout/points';
-import { Table } from '../layout/table';
+import { type Member } from '../division/points';
+import { Table } from '../division/table';
 import { encodeUtf8 } from '../../textCoding';
 import type { Problem } from '../../problem';
 import { scaledPoints } from './counts';
@@ -187,7 +187,7 @@ export const envoy: readonly Definition[] = [
     rules: ({ options }) => ({
       key: XXH64,
       space: {
-        kind: 'layout',
+        kind: 'division',
         build: (members) => {
           const cells = maglevCells(members, number(options, 'table_size'));
           return cells instanceof Int32Array ? new Table(cells, 2 ** 64, 'maglev') : cells;

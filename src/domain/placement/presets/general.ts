@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { xxHash64 } from '../hashes/xxHash64';
-import { Jump } from '../layout/jump';
-import type { Member } from '../layout/points';
-import { Race } from '../layout/race';
-import { Table } from '../layout/table';
+import { Jump } from '../division/jump';
+import type { Member } from '../division/points';
+import { Race } from '../division/race';
+import { Table } from '../division/table';
 import { encodeUtf8 } from '../../textCoding';
 import type { Preset } from '../types';
 import { boundedCells } from './boundedLoad';
@@ -57,7 +57,7 @@ export const general: readonly Definition[] = [
     }),
     rules: (input) => ({
       key: keyHash(input),
-      space: { kind: 'layout', build: (members) => new Jump(indexes(members), false) },
+      space: { kind: 'division', build: (members) => new Jump(indexes(members), false) },
     }),
   },
   {
@@ -80,7 +80,7 @@ export const general: readonly Definition[] = [
     }),
     rules: (input) => ({
       key: keyHash(input),
-      space: { kind: 'layout', build: (members) => new Jump(indexes(members), true) },
+      space: { kind: 'division', build: (members) => new Jump(indexes(members), true) },
     }),
   },
   {
@@ -95,7 +95,7 @@ export const general: readonly Definition[] = [
     }),
     rules: (input) => ({
       key: keyHash(input),
-      space: { kind: 'layout', build: (members) => race(members, false) },
+      space: { kind: 'division', build: (members) => race(members, false) },
     }),
   },
   {
@@ -113,7 +113,7 @@ export const general: readonly Definition[] = [
     }),
     rules: (input) => ({
       key: keyHash(input),
-      space: { kind: 'layout', build: (members) => race(members, true) },
+      space: { kind: 'division', build: (members) => race(members, true) },
     }),
   },
   {
@@ -146,7 +146,7 @@ export const general: readonly Definition[] = [
     rules: ({ options }) => ({
       key: XXH64,
       space: {
-        kind: 'layout',
+        kind: 'division',
         build: (members) => {
           const cells = boundedCells(
             members,
@@ -170,7 +170,7 @@ export const general: readonly Definition[] = [
     }),
     rules: (input) => ({
       key: keyHash(input),
-      space: { kind: 'layout', build: (members) => new Table(indexes(members), 2 ** 64) },
+      space: { kind: 'division', build: (members) => new Table(indexes(members), 2 ** 64) },
     }),
   },
   {
@@ -186,7 +186,7 @@ export const general: readonly Definition[] = [
     }),
     rules: () => ({
       key: freeHashes['decimal'] ?? XXH64,
-      space: { kind: 'layout', build: (members) => new Table(indexes(members), 2 ** 64) },
+      space: { kind: 'division', build: (members) => new Table(indexes(members), 2 ** 64) },
     }),
   },
 ];

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { crc32 } from '../hashes/crc';
 import { djb2, fullHash, sdbm, wt6 } from '../hashes/simple';
-import { Table } from '../layout/table';
-import type { Member, PointRules } from '../layout/points';
+import { Table } from '../division/table';
+import type { Member, PointRules } from '../division/points';
 import type { OptionSpec, Options } from '../types';
 import { choice, flag, ofKeys, text, toggle } from './options';
 import { type Definition, hash32, type Hash32, type KeyHash32, weightOf } from './rules';
@@ -129,7 +129,7 @@ export const haproxy: readonly Definition[] = [
       key: keyHash(input.options),
       ...uriPart(input.options),
       space: {
-        kind: 'layout',
+        kind: 'division',
         build: (members) => new Table(smoothCells(members), 2 ** 32),
       },
     }),

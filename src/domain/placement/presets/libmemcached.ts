@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { Table } from '../layout/table';
-import type { Member } from '../layout/points';
+import { Table } from '../division/table';
+import type { Member } from '../division/points';
 import type { Preset } from '../types';
 import { equal, float32Points, libketamaPoints } from './counts';
 import { libmemcachedHashes, MD5 } from './hashNames';
@@ -104,7 +104,7 @@ export const libmemcached: readonly Definition[] = [
       return {
         key,
         space: {
-          kind: 'layout',
+          kind: 'division',
           build: (members) =>
             new Table(
               Int32Array.from(members, ({ index }) => index),

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { crc32Memcached, crc32Update } from '../hashes/crc';
-import { Table } from '../layout/table';
-import type { Member, PointRules } from '../layout/points';
+import { Table } from '../division/table';
+import type { Member, PointRules } from '../division/points';
 import { isUp } from '../members';
 import { encodeUtf8 } from '../../textCoding';
 import { perWeight } from './counts';
@@ -94,7 +94,7 @@ export const nginx: readonly Definition[] = [
     wholeWeights: true,
     rules: ({ all, members }) => ({
       key: hash32('crc32 (15 bits)', crc32Memcached, 2 ** 15),
-      space: { kind: 'layout', build: () => new Table(weightedCells(all), 2 ** 15) },
+      space: { kind: 'division', build: () => new Table(weightedCells(all), 2 ** 15) },
       ...(members.length < all.length ? { override: retryWhenDown(all) } : {}),
     }),
   },

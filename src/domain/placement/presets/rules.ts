@@ -1,7 +1,7 @@
 import type { Problem } from '../../problem';
 import type { Limbs } from '../hashes/limbs';
-import type { Layout } from '../layout/layout';
-import type { Member, PointRules } from '../layout/points';
+import type { Division } from '../division/division';
+import type { Member, PointRules } from '../division/points';
 import type { Assignment, Options, Preset } from '../types';
 
 /** A hash of the first `length` bytes; 64-bit ones write both halves to `out`. */
@@ -42,10 +42,10 @@ interface RingSpace {
   readonly points: PointRules;
 }
 
-/** A layout made in one go: from members, or from an assignment. */
+/** A division made in one go: from members, or from an assignment. */
 interface OtherSpace {
-  readonly kind: 'layout';
-  readonly build: (members: readonly Member[]) => Layout | Problem[];
+  readonly kind: 'division';
+  readonly build: (members: readonly Member[]) => Division | Problem[];
 }
 
 export interface Input {

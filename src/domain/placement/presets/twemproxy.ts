@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { Table } from '../layout/table';
-import type { Member } from '../layout/points';
+import { Table } from '../division/table';
+import type { Member } from '../division/points';
 import type { Options, Server } from '../types';
 import { encodeUtf8 } from '../../textCoding';
 import { float32Points } from './counts';
@@ -123,7 +123,7 @@ export const twemproxy: readonly Definition[] = [
         key,
         ...tagPart(text(options, 'hash_tag')),
         space: {
-          kind: 'layout',
+          kind: 'division',
           build: (members) => new Table(weightedCells(inPoolOrder(members)), key.range),
         },
       };

@@ -1,5 +1,5 @@
 import { md5Words } from '../hashes/md5';
-import type { Member, Sink } from '../layout/points';
+import type { Member, Sink } from '../division/points';
 import { encodeUtf8 } from '../../textCoding';
 import type { Hash32, Hash64 } from './rules';
 

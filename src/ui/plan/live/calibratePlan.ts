@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { calibrate, calibrationText } from '../../../domain/capacity/live/calibrate';
-import { shortResidual } from '../../../domain/capacity/live/residuals';
+import { calibrate, calibrationText } from '../../../domain/live/calibrate';
+import { shortResidual } from '../../../domain/live/residuals';
 import { inEnglish } from '../../../domain/language';
 import { pickSome } from '../../pickSome';
 import { choosePlan } from '../../planUri';
-import type { LivePorts } from './register';
+import type { LivePorts } from './registerLivePlans';
 import { measureFor } from './measureFor';
 import { measuredItems } from './measuredItems';
 import { applyMeasured, readPlanText, showPlan } from './planDocument';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { countOf, driftOf, type Reality } from '../../../domain/capacity/live/drift';
-import { driftText } from '../../../domain/capacity/live/driftText';
+import { countOf, driftOf, type LiveState } from '../../../domain/live/drift';
+import { driftText } from '../../../domain/live/driftText';
 import { isProblems } from '../../../domain/problem';
 import { askForComparison, COMPARISON_SECONDS } from '../../../zk/ensemble/askForComparison';
 import { plainText } from '../../plainText';
@@ -9,7 +9,7 @@ import { choosePlan } from '../../planUri';
 import { driftSummary } from './driftSummary';
 import { measureFor } from './measureFor';
 import { readPlanText, showPlan } from './planDocument';
-import type { LivePorts } from './register';
+import type { LivePorts } from './registerLivePlans';
 
 /**
  * *Compare with Live Ensemble*: what differs is shown on the page of the plan, with the measured
@@ -28,13 +28,13 @@ export async function comparePlan(ports: LivePorts, target: unknown): Promise<vo
   if (!measured) return;
   const { name, connectionId, measurement, asked } = measured;
   const { seen, sample } = measurement;
-  const reality: Reality = { seen, sample, ...asked };
-  const drift = driftOf(input, reality);
+  const live: LiveState = { seen, sample, ...asked };
+  const drift = driftOf(input, live);
   if (isProblems(drift)) {
     throw new Error(l10n.t('The plan has no results: {0}', drift[0]?.message ?? ''));
   }
   await showPlan(uri);
-  ports.comparisons.set(uri.toString(), { reality, connectionId, name: plainText(name) });
+  ports.comparisons.set(uri.toString(), { live, connectionId, name: plainText(name) });
   await ports.answers.show(l10n.t('comparison with {0}', name), driftText(drift), 'plaintext', {
     beside: true,
   });

@@ -1,11 +1,11 @@
 import { DisposableStore, type Disposable } from '../../../base/disposable';
 import { Emitter } from '../../../base/event';
-import type { Reality } from '../../../domain/capacity/live/drift';
+import type { LiveState } from '../../../domain/live/drift';
 import type { Sessions } from '../../../zk/sessions';
 
 /** What a plan was compared with. */
-export interface Compared {
-  readonly reality: Reality;
+export interface ComparedEnsemble {
+  readonly live: LiveState;
   readonly connectionId: string;
   /** Of the connection, as it may be shown. */
   readonly name: string;
@@ -14,7 +14,7 @@ export interface Compared {
 /** The last comparison of each plan, by its document; it ends with the connection that it is about. */
 export class Comparisons implements Disposable {
   private readonly store = new DisposableStore();
-  private readonly made = new Map<string, Compared>();
+  private readonly made = new Map<string, ComparedEnsemble>();
   private readonly changed = this.store.add(new Emitter<string>());
 
   /** Fires with a document that was compared, or whose comparison says nothing any more. */
@@ -31,11 +31,11 @@ export class Comparisons implements Disposable {
     );
   }
 
-  get(document: string): Compared | undefined {
+  get(document: string): ComparedEnsemble | undefined {
     return this.made.get(document);
   }
 
-  set(document: string, compared: Compared): void {
+  set(document: string, compared: ComparedEnsemble): void {
     this.made.set(document, compared);
     this.changed.fire(document);
   }

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { Measured } from '../../../domain/capacity/live/calibrate';
+import type { CalibratedInput } from '../../../domain/live/calibrate';
 import type { PickManyQuestion } from '../../userInput';
 
 /**
@@ -7,8 +7,8 @@ import type { PickManyQuestion } from '../../userInput';
  * the user's to take; so is a load that is smaller than planned: a peak is not disproved by a quiet hour.
  */
 export function measuredItems(
-  parameters: readonly Measured[],
-): Pick<PickManyQuestion<Measured>, 'items' | 'chosen'> {
+  parameters: readonly CalibratedInput[],
+): Pick<PickManyQuestion<CalibratedInput>, 'items' | 'chosen'> {
   return {
     items: parameters.map((parameter) => {
       const { field, was, value, from, doubt } = parameter;

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type ConnectionProfile, idFromName } from '../../../domain/connection';
 import { byScript, findCompose, findInstallations } from '../../../zk/local/programs';
-import { askStanding } from '../../../zk/local/standing';
+import { askStatus } from '../../../zk/local/serverStatus';
 import { Commands, PlanCommands } from '../../contributions';
 import type { UserInput } from '../../userInput';
 import { notifiedWork } from '../../work';
@@ -62,7 +62,7 @@ export async function runLocalEnsemble(
     running,
     newestZxid,
     work: notifiedWork,
-    ask: askStanding,
+    ask: askStatus,
     check: checkCompose,
     installations: await findInstallations(process.env),
     compose: await findCompose(process.env),

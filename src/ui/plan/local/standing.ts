@@ -1,12 +1,12 @@
 import { dirname, resolve } from 'node:path';
 import type { ServerEntry } from '../../../domain/config/serverLine';
-import type { Standing } from '../../../zk/local/standing';
+import type { LocalServerStatus } from '../../../zk/local/serverStatus';
 import { realPathOf } from '../../workspaceFiles';
 import { type LocalServer, membersOf } from './setup';
 
 /** Whether it is this server, with the data and the list that its files have now. */
 export async function isServer(
-  { conf }: Standing,
+  { conf }: LocalServerStatus,
   { folder, dataDirs, members }: LocalServer,
 ): Promise<boolean> {
   const dataDir = conf?.get('dataDir');

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { setTimeout } from 'node:timers/promises';
 import { abortable } from '../../../base/async';
-import { countTogether, type Standing } from '../../../zk/local/standing';
+import { countTogether, type LocalServerStatus } from '../../../zk/local/serverStatus';
 import { Cancelled } from '../../userInput';
 import type { Work } from '../../work';
 import { type ChoicePorts, chooseStart, type LocalProcess, type Start } from './choice';
@@ -24,12 +24,12 @@ export interface LocalPorts extends ChoicePorts {
   readonly running: (ensemble: string) => readonly RunningProcess[];
   readonly work: Work;
   /** What a ZooKeeper on this port of loopback says of itself; undefined when there is none. */
-  readonly ask: (port: number, signal: AbortSignal) => Promise<Standing | undefined>;
+  readonly ask: (port: number, signal: AbortSignal) => Promise<LocalServerStatus | undefined>;
   /** The latest transaction in a server's files; -1 when it has none. */
   readonly newestZxid: (server: LocalServer) => Promise<bigint>;
 }
 
-type Tell = (text: string, percent: number) => void;
+type ReportProgress = (text: string, percent: number) => void;
 
 const LIMIT_MS = 90_000;
 const PAUSE_MS = 300;
@@ -65,8 +65,8 @@ async function makeRoom(
   const signal = AbortSignal.timeout(LIMIT_MS);
   const isReady = async ({ server }: Start): Promise<boolean> => {
     if (server === undefined) return false; // what runs in containers, compose alone can tell
-    const standing = await ask(server.port, signal);
-    return standing !== undefined && isServer(standing, server);
+    const status = await ask(server.port, signal);
+    return status !== undefined && isServer(status, server);
   };
   const states = await Promise.all(starts.map(isReady));
   const ready = starts.filter((_, at) => states[at]);
@@ -121,7 +121,7 @@ async function runGroups(
   groups: readonly (readonly Start[])[],
   ready: readonly Start[],
   ports: LocalPorts,
-  tell: Tell,
+  tell: ReportProgress,
 ): Promise<void> {
   const signal = AbortSignal.timeout(LIMIT_MS);
   const ends: Promise<never>[] = [];
@@ -151,11 +151,11 @@ async function untilServing(
   all: readonly number[],
   { ask }: LocalPorts,
   signal: AbortSignal,
-  tell: Tell,
+  tell: ReportProgress,
 ): Promise<void> {
   for (;;) {
-    const standings = await Promise.all(all.map((port) => ask(port, signal)));
-    const count = countTogether(standings.map((standing) => standing?.mode));
+    const statuses = await Promise.all(all.map((port) => ask(port, signal)));
+    const count = countTogether(statuses.map((status) => status?.mode));
     tell(l10n.t('{0} of {1} servers', count, all.length), (100 * count) / all.length);
     if (count === all.length) return;
     try {

@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { DisposableStore } from '../../../base/disposable';
 import type { Logger } from '../../../base/logger';
-import { type Comparison, outcomeOf } from '../../../domain/capacity/live/drift';
-import { driftNow, stillDiffering } from '../../../domain/capacity/live/stillDiffering';
+import { type Comparison, outcomeOf } from '../../../domain/live/drift';
+import { driftNow, stillDiffering } from '../../../domain/live/stillDiffering';
 import type {
   FromReportPage,
   ReportAction,
@@ -130,13 +130,13 @@ export class PlanEditor {
 
   private differing(): Comparison[] {
     const compared = this.ports.comparisons.get(this.key);
-    return compared ? stillDiffering(this.document.getText(), compared.reality) : [];
+    return compared ? stillDiffering(this.document.getText(), compared.live) : [];
   }
 
   private differences(): ReportDifferences | undefined {
     const compared = this.ports.comparisons.get(this.key);
     if (!compared) return undefined;
-    const when = new Date(compared.reality.sample.at).toLocaleString(vscode.env.language, {
+    const when = new Date(compared.live.sample.at).toLocaleString(vscode.env.language, {
       dateStyle: 'medium',
       timeStyle: 'short',
     });
@@ -145,10 +145,10 @@ export class PlanEditor {
       message,
       fix: fix ? l10n.t('Set {0} to {1} (measured)', fix.field, fix.value) : '',
     }));
-    const drift = driftNow(this.document.getText(), compared.reality);
+    const drift = driftNow(this.document.getText(), compared.live);
     const title =
       items.length === 0
-        ? drift && outcomeOf(drift, compared.reality) === 'unknown'
+        ? drift && outcomeOf(drift, compared.live) === 'unknown'
           ? l10n.t('No differences in what the servers of {0} report, {1}', compared.name, when)
           : l10n.t('{0} ran as planned, {1}', compared.name, when)
         : l10n.t('Differences on {0}, {1}', compared.name, when);
