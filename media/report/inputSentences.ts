@@ -11,7 +11,7 @@ const DOUBLE = 60;
 
 /** What was said in the plan, as sentences whose values are changed in place. */
 export class InputSentences {
-  readonly root = element('section', { className: 'said' });
+  readonly root = element('section', { className: 'sentences' });
   private readonly problem = element('p', { className: 'refused' });
   private readonly controls = new Map<string, HTMLInputElement | HTMLSelectElement>();
   private readonly numbers = new Map<string, number>();
@@ -27,10 +27,10 @@ export class InputSentences {
   }
 
   /** Values follow; the controls stay as long as the same is said, so that who types can go on. */
-  show(said: ReportSentences): void {
-    const inputs = said.groups.flatMap((group) => group.inputs);
-    const shape = JSON.stringify([inputs.map(({ path }) => path), said.more.length]);
-    if (shape !== this.shown) this.build(said);
+  show(sentences: ReportSentences): void {
+    const inputs = sentences.groups.flatMap((group) => group.inputs);
+    const shape = JSON.stringify([inputs.map(({ path }) => path), sentences.more.length]);
+    if (shape !== this.shown) this.build(sentences);
     this.shown = shape;
     for (const { path, text, number } of inputs) {
       if (number) this.numbers.set(path, number.value);

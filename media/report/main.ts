@@ -13,18 +13,18 @@ import { Disclosures } from '../shared/disclosure';
 import { element } from '../shared/dom';
 import { Tooltips } from '../shared/tooltip';
 import { listen, saveState, savedState, tell } from './api';
-import { examSection } from './exam';
-import { Figures } from './figures';
 import {
   adviceSection,
   barSections,
   caseSection,
   chainSection,
   curveSections,
+  examSection,
   headline,
   place,
   restSections,
 } from './sections';
+import { Figures } from './figures';
 import { InputSentences } from './inputSentences';
 import '../shared/page.css';
 import './report.css';
@@ -35,12 +35,12 @@ const disclosures = new Disclosures(savedState()?.open ?? [], () =>
   saveState({ open: disclosures.saved }),
 );
 const head = element('header');
-const said = new InputSentences((change) => show(change));
+const sentences = new InputSentences((change) => show(change));
 const found = element('div');
 /** These stay while a text is no plan: who types goes through many that are none. */
 const answer = element('div');
 const details = element('div');
-root?.append(head, said.root, found, answer, details);
+root?.append(head, sentences.root, found, answer, details);
 /** Who drags an input sees the answer at once, and the rest after a pause as long as this. */
 const PAUSE_MS = 300;
 let pause: number | undefined;
@@ -65,7 +65,7 @@ function show(change?: InputChange): void {
     head.replaceChildren(element('h1', {}, name), actions);
   }
   const inputs = readable(() => sentencesIn(text));
-  if (inputs) said.show(inputs);
+  if (inputs) sentences.show(inputs);
   const isPlan = outcome.kind === 'plan';
   const isHidden = !isPlan && outcome.isInfeasible;
   for (const part of [answer, details]) part.classList.toggle('hidden', isHidden);
@@ -182,7 +182,7 @@ function problemsOf({ isInfeasible, problems }: ReportProblems): HTMLElement[] {
     : [made];
 }
 
-const goTo = (path: string): void => said.focus(path);
+const goTo = (path: string): void => sentences.focus(path);
 
 listen((message) => {
   snapshot = message;

@@ -8,6 +8,7 @@ import type {
   ReportDetails,
   ReportPlan,
 } from '../../src/domain/capacity/report/types';
+import type { ReportExam } from '../../src/protocol/report';
 import type { Disclosures } from '../shared/disclosure';
 import { element } from '../shared/dom';
 import { table } from '../shared/table';
@@ -37,9 +38,9 @@ export function section(title: string, ...children: (HTMLElement | undefined)[])
 /** A name that leads to an input. */
 export function place(name: string, where: string, goTo: Parts['goTo']): HTMLButtonElement {
   const button = element('button', { type: 'button', className: 'place' }, name);
-  const said = l10n.t('Change {0}', name);
-  button.setAttribute('aria-label', said);
-  button.title = said;
+  const label = l10n.t('Change {0}', name);
+  button.setAttribute('aria-label', label);
+  button.title = label;
   button.addEventListener('click', () => goTo(where));
   return button;
 }
@@ -277,4 +278,25 @@ export function restSections({ plan, figures, disclosures }: Parts): HTMLElement
       : []),
     ...(notes.length > 0 ? [section(l10n.t('Notes'), element('ul', {}, ...notes))] : []),
   ];
+}
+
+const ICONS = { kept: '✓', missed: '!', unknown: '?' } as const;
+const BADGES = { kept: 'badge good', missed: 'badge bad', unknown: 'badge' } as const;
+
+/** What became of the plan's promises when they were put to the test. */
+export function examSection(exam: ReportExam, parts: Parts): HTMLElement {
+  const { title, summary, machine, columns, rows, curves } = exam;
+  const results = rows.map(({ mark, cells }) => [
+    ...cells.slice(0, -1),
+    element('span', { className: BADGES[mark] }, `${ICONS[mark]} ${cells.at(-1) ?? ''}`),
+  ]);
+  const made = section(
+    title,
+    element('p', {}, summary),
+    table(columns, results, title),
+    element('p', { className: 'note' }, machine),
+    ...(curves.chart.curves[0]?.points.length ? [curveFigure(curves, parts)] : []),
+  );
+  made.classList.add('exam');
+  return made;
 }

@@ -1,6 +1,5 @@
 import type { FromRingPage, RingSnapshot } from '../../src/protocol/ring';
 import { element, labelled, setText } from '../shared/dom';
-import { loadLines, parseLoadLines } from './loadLines';
 
 /** Observed load and rates beside the expected shares, and weights that would even out the load. */
 export class AdjustPanel {
@@ -82,4 +81,31 @@ export class AdjustPanel {
     };
     this.tell({ type: 'rates', rates });
   }
+}
+
+/** Observed load as text: a server and its load on each line, separated by a comma or blanks. */
+export function loadLines(load: Readonly<Record<string, number>>): string {
+  return Object.entries(load)
+    .map(([address, value]) => `${address}, ${value}`)
+    .join('\n');
+}
+
+interface ParsedLoad {
+  readonly load: Readonly<Record<string, number>>;
+  /** Lines that say no load. */
+  readonly wrong: readonly string[];
+}
+
+export function parseLoadLines(text: string): ParsedLoad {
+  const load: [string, number][] = [];
+  const wrong: string[] = [];
+  for (const line of text.split('\n').map((one) => one.trim())) {
+    if (line === '') continue;
+    const [, address = '', value = ''] = /^(.*?)[\s,;]+([\d.e+]+)$/i.exec(line) ?? [];
+    const number = Number(value);
+    if (address !== '' && value !== '' && number >= 0 && Number.isFinite(number)) {
+      load.push([address, number]);
+    } else wrong.push(line);
+  }
+  return { load: Object.fromEntries(load), wrong };
 }

@@ -1,9 +1,9 @@
 import type {
+  FromRingPage,
   RingComparison,
   RingKeyList,
   RingKeys,
   RingSnapshot,
-  FromRingPage,
   ToRingPage,
 } from '../../src/protocol/ring';
 import '../shared/page.css';
@@ -14,19 +14,98 @@ import { KeyField } from './keyField';
 import { KeysPanel } from './keys';
 import { KeyTable } from './keyTable';
 import { arrange, Notes } from './notes';
-import { partsOf, type Parts } from './parts';
-import { PictureText } from './pictureText';
+import { type Parts, partsOf } from './parts';
 import { Placer } from './placer';
 import type { KeySummary } from './placerMessages';
 import './picture.css';
 import './ring.css';
 import { RingPicture } from './ringPicture';
-import { SavePanel } from './savePanel';
 import { saveImage } from './saveImage';
 import { ServerTable } from './serverTable';
 import { WhatIfPanel } from './whatIf';
 import type { RingChoices } from '../../src/domain/ring/choices';
 import { connectHost } from '../shared/host';
+import { element, setText } from '../shared/dom';
+import { fill } from '../shared/text';
+import { answerOf, reasonOf } from './answer';
+
+type SaveKind = 'copy' | 'png' | 'svg' | 'ring' | 'placement' | 'moves' | 'pool';
+const ALL: readonly SaveKind[] = ['copy', 'png', 'svg', 'placement', 'moves', 'ring', 'pool'];
+
+/** Ways out: the picture, what it shows as data, the ring itself, and configuration. */
+class SavePanel {
+  readonly section = element('section', { className: 'save' });
+  private readonly title = element('h2');
+  private readonly buttons = ALL.map((what) => ({
+    what,
+    button: element('button', { type: 'button', className: 'secondary' }),
+  }));
+
+  constructor(save: (what: SaveKind) => void) {
+    const row = element('div', { className: 'controls' });
+    for (const { what, button } of this.buttons) {
+      button.dataset['save'] = what;
+      button.addEventListener('click', () => save(what));
+      row.append(button);
+    }
+    this.section.append(this.title, row);
+  }
+
+  show({ strings, isFile, now, after, poolProgram }: RingSnapshot): void {
+    setText(this.title, strings.save);
+    for (const { what, button } of this.buttons) {
+      const name = what === 'pool' && after ? 'save_poolAfter' : (`save_${what}` as const);
+      setText(button, fill(strings[name], poolProgram));
+      const isOffered =
+        what === 'ring'
+          ? !isFile
+          : what === 'moves'
+            ? after !== undefined
+            : what === 'pool'
+              ? poolProgram !== ''
+              : now !== undefined;
+      button.classList.toggle('hidden', !isOffered);
+    }
+  }
+}
+
+/** The answer of the picture as a sentence, why it is so, and what the colours mean. */
+class PictureText {
+  readonly element = element('div', { className: 'picture-text' });
+  private readonly sentence = element('p', { className: 'result' });
+  private readonly reason = element('p');
+  private readonly keepIds = element('button', { type: 'button', className: 'secondary' });
+  private readonly legend = (
+    ['over', 'fair', 'under', 'tick', 'space', 'keys', 'moved'] as const
+  ).map((name) => ({
+    name,
+    text: element('span', { className: `legend ${name}` }),
+  }));
+
+  constructor(tell: (message: FromRingPage) => void) {
+    this.sentence.setAttribute('role', 'status');
+    const legend = element('p', { className: 'note' }, ...this.legend.map(({ text }) => text));
+    this.element.append(legend, this.sentence, this.reason, this.keepIds);
+    this.keepIds.addEventListener('click', () => tell({ type: 'keepIds' }));
+  }
+
+  show(snapshot: RingSnapshot, parts: Parts, keys: KeySummary | undefined): void {
+    const { strings, after, preset, isListed } = snapshot;
+    const isAbsent: Readonly<Record<string, boolean>> = {
+      moved: !after,
+      keys: parts.density.every((count) => count === 0),
+    };
+    for (const { name, text } of this.legend) {
+      setText(text, strings[`legend_${name}`]);
+      text.classList.toggle('hidden', isAbsent[name] === true);
+    }
+    setText(this.sentence, answerOf(snapshot, parts)?.sentence ?? '');
+    setText(this.reason, reasonOf(snapshot, parts, keys));
+    setText(this.keepIds, strings.keepIds);
+    const canKeepIds = isListed && preset === 'haproxy-consistent' && after?.needless !== undefined;
+    this.keepIds.classList.toggle('hidden', !canKeepIds);
+  }
+}
 
 /** What the page keeps over a reload of the window. */
 interface PageState {

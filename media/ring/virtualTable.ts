@@ -1,7 +1,6 @@
 import { select } from 'd3';
 import { element, setText } from '../shared/dom';
 import { rowWindow, scrollToRow, type ListShape } from './virtual';
-import { showHead, type SortOrder } from './tableHead';
 
 const LEAST_COLUMNS = 2;
 
@@ -130,4 +129,30 @@ export class VirtualTable<R> {
     const { first, end } = rowWindow(this.scroller.scrollTop, this.shape);
     this.options.need(first, end);
   }
+}
+
+/** What rows are sorted by, and how another column is chosen. */
+interface SortOrder {
+  readonly by: string;
+  readonly isDescending: boolean;
+  readonly choose: (title: string) => void;
+}
+
+/** The titles of the columns of a table that has a row for them; buttons where they sort it. */
+function showHead(table: HTMLTableElement, titles: readonly string[], sorting?: SortOrder): void {
+  const heads = select(table.tHead?.rows[0] ?? null)
+    .selectAll('th')
+    .data(titles)
+    .join('th')
+    .attr('scope', 'col');
+  if (!sorting) return void heads.text((title) => title);
+  const order = sorting.isDescending ? 'descending' : 'ascending';
+  heads
+    .attr('aria-sort', (title) => (title === sorting.by ? order : null))
+    .selectAll('button')
+    .data((title) => [title])
+    .join('button')
+    .attr('type', 'button')
+    .text((title) => title)
+    .on('click', (_, title) => sorting.choose(title));
 }

@@ -94,8 +94,8 @@ export class StandIns implements Disposable {
     const isGone = error instanceof vscode.FileSystemError && error.code === 'FileNotFound';
     const isOpen = vscode.workspace.textDocuments.some((one) => one.uri.toString() === key);
     const isInTab = openUris().some((one) => one.toString() === key);
-    const isTold = !isGone && (!isOpen || this.has(uri)) && isInTab;
-    if (!isTold || !(error instanceof Error)) throw error;
+    const isExplained = !isGone && (!isOpen || this.has(uri)) && isInTab;
+    if (!isExplained || !(error instanceof Error)) throw error;
     this.known.set(key, { uri, error });
     return new TextEncoder().encode(error.message);
   }

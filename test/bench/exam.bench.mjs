@@ -23,7 +23,8 @@ for (let i = 1; i <= RANDOM; i++) {
     readsPerSecond: between(50, 1000),
     writesPerSecond: between(50, 500),
     dataBytes: between(10, 10_000),
-    ...{ znodes: 1000, sessions: 50 },
+    znodes: 1000,
+    sessions: 50,
   };
   const plan = { version: 2, title: 'Random', ownLoad, ensemble: { voters: 3 } };
   await writeFile(join(folder, `random ${i}.zkplan.json`), JSON.stringify(plan));

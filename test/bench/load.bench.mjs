@@ -75,7 +75,9 @@ await rm(folder, { recursive: true });
 const at = (/** @type {number} */ part) => times[Math.floor(part * times.length)] ?? NaN;
 const recorded = {
   meanMs: times.reduce((sum, time) => sum + time, 0) / times.length,
-  ...{ p50Ms: at(0.5), p90Ms: at(0.9), p99Ms: at(0.99) },
+  p50Ms: at(0.5),
+  p90Ms: at(0.9),
+  p99Ms: at(0.99),
 };
 console.log(`${times.length} reads`);
 for (const [name, ms] of Object.entries(recorded)) {

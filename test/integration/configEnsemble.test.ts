@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { PlanFacts } from '../../src/domain/config/facts';
 import type { ConfigFile, ConfigTarget } from '../../src/domain/config/file';
-import { ALIVE, READY } from '../../src/domain/config/kubernetesProbes';
+import { ALIVE, READY } from '../../src/domain/config/kubernetesStatefulSet';
 import type { LocalPorts } from '../../src/domain/config/local';
 import { merge } from '../../src/domain/config/merge';
 import { isLong } from '../tools/long';

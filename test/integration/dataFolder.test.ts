@@ -56,7 +56,9 @@ describe.each(DATA_FOLDERS.slice(effort(-1, 0)))('the folder %s', (name) => {
         .filter(Boolean)
         .map((line) => JSON.parse(line) as Seen);
       const wanted = history[path]?.map(({ zxid, op, data, time }) => ({
-        ...{ path, zxid, type: op },
+        path,
+        zxid,
+        type: op,
         ...(data === undefined ? {} : { data }),
         ...(time === undefined ? {} : { time: new Date(Number(time)).toISOString() }),
       }));

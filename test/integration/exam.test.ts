@@ -87,7 +87,10 @@ describe('the exam of a plan', { timeout: 300_000 }, () => {
     if (isProblems(facts)) return expect.fail();
     // In this thread, so that no exam is over before its end comes.
     const exam = await examine(facts, {
-      ...{ planFile, installation, seconds: 1, signal: stop.signal },
+      planFile,
+      installation,
+      seconds: 1,
+      signal: stop.signal,
       onStep: (step) => step === 'knee' && end(stop),
       onPredicted: () => undefined,
     });

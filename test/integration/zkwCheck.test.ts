@@ -9,7 +9,9 @@ import { zkw } from './zkwProcess';
 const PLAN = {
   version: 1,
   ensemble: {
-    ...{ voters: 1, zones: 1, survivesZoneLoss: false },
+    voters: 1,
+    zones: 1,
+    survivesZoneLoss: false,
     outageGoalMinutesPerYear: 100_000,
   },
   ownLoad: { writesPerSecond: 100, readsPerSecond: 500, sessions: 10 },

@@ -106,7 +106,8 @@ export async function walk(
   // None where a znode was made without data.
   const data = value as Buffer | null;
   const acl = (await kazoo.getAcl(path)).map(({ scheme, id, perms }) => ({
-    ...{ scheme, id },
+    scheme,
+    id,
     permissions: Array.from(perms).reduce(
       (bits, letter) => bits | (1 << LETTERS.indexOf(letter)),
       0,

@@ -118,6 +118,23 @@ describe('architecture', () => {
     expect(used.length).toBeGreaterThan(0);
   });
 
+  it('has no cycle among the folders of the domain', () => {
+    const folderOf = (path: string) => /^src\/domain\/([^/]+)\//.exec(path)?.[1];
+    const edges = imports.flatMap(({ from, to }) => {
+      const [source, target] = [folderOf(from), folderOf(to)];
+      return source && target && source !== target ? [{ source, target }] : [];
+    });
+    const reaches = (start: string, goal: string): boolean => {
+      const seen = new Set([start]);
+      for (const folder of seen) {
+        for (const { source, target } of edges) if (source === folder) seen.add(target);
+      }
+      return seen.has(goal);
+    };
+    expect(edges.length).toBeGreaterThan(0);
+    expect(edges.filter(({ source, target }) => reaches(target, source))).toEqual([]);
+  });
+
   it('keeps the features of the user interface apart', () => {
     const featureOf = (path: string): string | undefined => /^src\/ui\/([^/]+)\//.exec(path)?.[1];
     const wrong = imports.filter(({ from, to }) => {

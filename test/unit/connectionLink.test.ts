@@ -119,7 +119,9 @@ describe('saving the security of a link', () => {
 
   it('is read back as it was', () => {
     const flags = {
-      ...{ production: true, keepUndo: false, allowReadOnly: true },
+      production: true,
+      keepUndo: false,
+      allowReadOnly: true,
       serverPrincipal: 'zookeeper/zk',
     };
     const full = { ...profile, ...flags, tls: { caFile: '/ca' }, addressMap: { 'a:1': 'b:2' } };

@@ -1,10 +1,9 @@
 import type { PlanFacts } from './facts';
 import type { ConfigFile } from './file';
 import { clientPortKeys, folderKeys, PORT_KEYS } from './hostKeys';
-import { keptLines } from './keptLines';
 import { isListKey, type ServerList } from './serverList';
 import { isStandalone, type PlannedServer } from './servers';
-import { oneLine, reason } from './text';
+import { oneLine, reason, REASON } from './text';
 import { isTlsKey, tlsKeys } from './tls';
 import {
   ADMIN_KEYS,
@@ -153,4 +152,16 @@ function serverKeys(servers: readonly PlannedServer[]): ConfigKey[] {
     // The same whether the line was written just now or found in a file.
     reason: `zone ${zone}${host === `zk${id}` ? `; if it is not called ${host}, put its address here` : ''}`,
   }));
+}
+
+/** The lines of these keys as they stand in a file, with the reasons that were written above them. */
+function keptLines(text: string, isOne: (key: string) => boolean): string[] {
+  const lines = text.split(/\r\n|\r|\n/);
+  return parseZooCfg(text)
+    .entries.filter(({ key }) => isOne(key))
+    .flatMap(({ line, endLine }) => {
+      let first = line;
+      while (lines[first - 1]?.startsWith(REASON) === true) first--;
+      return lines.slice(first, endLine + 1);
+    });
 }

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import type { CalibratedInput } from '../capacity/plan/document';
 import { hasUses, type PlanInput } from '../capacity/plan/inputFields';
 import { columnsOf, padded, wrapped } from '../columns';
 import { short } from '../numbers';
@@ -10,17 +11,6 @@ import {
   residualText,
   type Residual,
 } from './residuals';
-
-/** A measured value for an input of a plan, with where it comes from. */
-export interface CalibratedInput {
-  /** `ensemble.fsyncMs` */
-  readonly field: string;
-  readonly value: number;
-  readonly was: number;
-  readonly from: string;
-  /** The check that the measurement fails, which it would have to pass for this value. */
-  readonly doubt: string | undefined;
-}
 
 /** What the values of an input rest on. */
 const RESTS_ON: Readonly<Record<string, readonly Consistency['name'][]>> = {

@@ -5,6 +5,10 @@ import type { ValueHistory } from '../../domain/values/history';
 import type { ZnodeStat } from '../../domain/znode/stat';
 import { ZkError } from '../../zk/errors';
 import type { Session, SessionChanges, Sessions } from '../../zk/sessions';
+import { formatJson } from '../../domain/values/formatJson';
+import { formatXml } from '../../domain/values/formatXml';
+import type { DecodeRule } from '../../domain/values/rules';
+import { decodeUtf8, encodeUtf8 } from '../../domain/textCoding';
 import { SNAPSHOT_SCHEME } from '../contributions';
 import { DocumentWatches } from '../documentWatches';
 import { describeError } from '../errorText';
@@ -14,7 +18,6 @@ import { znodeUri } from '../uri';
 import type { Place } from '../place';
 import { parseSnapshotUri, type View } from './uri';
 import { readable } from '../readableValue';
-import { formatted } from './views';
 
 interface Snapshot {
   readonly data: Uint8Array;
@@ -176,4 +179,17 @@ function toFileError(error: unknown, uri: vscode.Uri, session: Session): vscode.
   if (ZkError.is(error, 'NoNode')) return vscode.FileSystemError.FileNotFound(uri);
   const reason = describeError(error, session.identity);
   return vscode.FileSystemError.Unavailable(l10n.t('{0}: {1}', uri.path, reason));
+}
+
+/** The text of a value, indented; undefined when it is neither JSON nor XML. */
+function formatted(
+  path: string,
+  data: Uint8Array,
+  rules: readonly DecodeRule[],
+): Uint8Array | undefined {
+  const { form, bytes } = readable(path, data, rules);
+  const text = form === 'text' ? decodeUtf8(bytes)?.replace(/^\ufeff/, '') : undefined;
+  if (text === undefined) return undefined;
+  const result = /^\s*</.test(text) ? formatXml(text) : formatJson(text);
+  return result === undefined ? undefined : encodeUtf8(result);
 }

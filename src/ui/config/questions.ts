@@ -1,15 +1,21 @@
 import * as l10n from '@vscode/l10n';
 import type { PlanFacts } from '../../domain/config/facts';
-import { isTarget, type ConfigTarget } from '../../domain/config/file';
+import { type ConfigTarget, isTarget, TARGETS } from '../../domain/config/file';
 import { relativeFolder } from '../../domain/config/inside';
 import { KEEPER_FILE } from '../../domain/config/keeper';
 import { isName } from '../../domain/config/names';
 import { hostText } from '../../domain/config/serverLine';
 import { hostsIn, type Installation } from '../../domain/config/servers';
 import { pickSome } from '../pickSome';
-import { questionIn, runSteps, stepsOf, type StepTable, type UserInput } from '../userInput';
+import {
+  type PickItem,
+  questionIn,
+  runSteps,
+  stepsOf,
+  type StepTable,
+  type UserInput,
+} from '../userInput';
 import type { Choice, ConfigFolder } from './flow';
-import { targetItems } from './targets';
 
 export interface ConfigChoices extends Choice, Installation {
   readonly targets: readonly ConfigTarget[];
@@ -156,3 +162,42 @@ export async function choose(
 /** A path below the folder that was chosen, as the workspace has it. */
 export const pathIn = (folder: string, path: string): string =>
   folder === '' ? path : `${folder}/${path}`;
+
+/** What may be written, as it is chosen. */
+function targetItems(): PickItem<ConfigTarget>[] {
+  const texts: Record<ConfigTarget, readonly [label: string, description: string]> = {
+    zoo: ['zoo.cfg', l10n.t('Configuration of each server')],
+    dynamic: ['zoo.cfg.dynamic', l10n.t('The server list in a separate file')],
+    myid: ['myid', l10n.t('Each server’s ID')],
+    java: ['java.env', l10n.t('Java heap size and options')],
+    metrics: [
+      l10n.t('Metrics for Prometheus in zoo.cfg'),
+      l10n.t('Needs a build with the provider; Debian’s 3.8 does not start with it'),
+    ],
+    compose: ['docker-compose.yml', l10n.t('The ensemble in containers on this machine')],
+    kubernetes: ['kubernetes.yml', l10n.t('StatefulSet, Services, NetworkPolicy')],
+    systemd: [l10n.t('systemd unit'), l10n.t('Runs an unpacked ZooKeeper')],
+    keeper: ['ClickHouse Keeper', l10n.t('In place of ZooKeeper, as ClickHouse recommends')],
+    prometheus: [
+      l10n.t('Prometheus alert rules'),
+      l10n.t('Alerts when the ensemble deviates from the plan; requires Metrics'),
+    ],
+    grafana: [
+      l10n.t('Grafana dashboard'),
+      l10n.t('Shows the plan’s limits as lines; requires Metrics'),
+    ],
+    pool: [l10n.t('Pool of servers'), l10n.t('Proxies that spread requests as planned')],
+    summary: [
+      'PLAN.md',
+      l10n.t('Installation steps, rationale, and a runbook for adding or removing servers'),
+    ],
+    local: [
+      l10n.t('Local ensemble'),
+      l10n.t('The same ensemble on loopback, to try out on this machine'),
+    ],
+  };
+  return TARGETS.map((value) => {
+    const [label, description] = texts[value];
+    return { value, label, description };
+  });
+}

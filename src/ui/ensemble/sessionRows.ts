@@ -45,7 +45,7 @@ export async function askClients(
   return { sessions, owned };
 }
 
-export interface SessionSurroundings {
+export interface SessionContext {
   /** The session of this connection, while it has one. */
   readonly ours: bigint | undefined;
   readonly latest: EnsembleSampler['latest'];
@@ -55,7 +55,7 @@ export interface SessionSurroundings {
 export function rowsOf(
   node: SessionsNode,
   { sessions, owned }: Clients,
-  { ours, latest }: SessionSurroundings,
+  { ours, latest }: SessionContext,
 ): TreeNode[] {
   const { connectionId } = node;
   const member = memberAt(latest?.sample, node.parent.address);

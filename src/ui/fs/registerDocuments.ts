@@ -1,12 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { DisposableStore, type Disposable } from '../../base/disposable';
+import { type Disposable, DisposableStore } from '../../base/disposable';
 import type { Event } from '../../base/event';
 import type { Logger } from '../../base/logger';
 import { displayName } from '../../domain/znode/displayName';
-import type { ZPath } from '../../domain/znode/path';
+import { baseName, type ZPath } from '../../domain/znode/path';
 import type { UndoStore } from '../../zk/edit/undo';
 import type { Sessions } from '../../zk/sessions';
+import { guessLanguage } from '../../domain/znode/language';
 import { registerCommand } from '../commands';
 import { Commands, SCHEME } from '../contributions';
 import { describeWriteError } from '../errorText';
@@ -15,15 +16,15 @@ import { askToSignIn } from '../signIn';
 import { nameOfTarget, type WriteTarget } from '../target';
 import { parseZnodeUri } from '../uri';
 import type { UserInput } from '../userInput';
+import { colorOf } from '../connectionColor';
+import { openUris } from '../openUris';
 import { Bases } from './bases';
 import { documentOf } from './documents';
 import { encodingsOf } from './encodings';
-import { guessLanguages } from './languages';
 import { ContentLenses } from './lenses';
 import { followMove } from './movedTabs';
-import { ProductionDecorations } from './production';
 import { ProductionSaves } from './productionSaves';
-import { ZnodeFileSystem, type ReadValue } from './provider';
+import { type ReadValue, ZnodeFileSystem } from './provider';
 import type { Address, SavePorts } from './save';
 import { SaveActions } from './saveActions';
 import { SavePipeline } from './savePipeline';
@@ -140,4 +141,69 @@ export function registerDocuments(feature: DocumentsFeature): Documents {
       followMove(connectionId, source, target, bases, (uri) => files.loadAll(uri)),
     dispose: () => store.dispose(),
   };
+}
+
+const LOOK_AT_CHARACTERS = 64 * 1024;
+
+/** Gives a znode the language that the setting says, or that its content has when VS Code found none. */
+function guessLanguages(files: ZnodeFileSystem): Disposable {
+  // A user who sets a language opens the same document again: that choice is not guessed away.
+  const seen = new WeakSet<vscode.TextDocument>();
+  const guess = async (document: vscode.TextDocument): Promise<void> => {
+    if (document.uri.scheme !== SCHEME || seen.has(document)) return;
+    if (files.isStandIn(document.uri)) return;
+    seen.add(document);
+    const znode = parseZnodeUri(document.uri);
+    const shown = files.shownOf(document.uri);
+    if (!znode || shown?.form === 'hex') return;
+    if (shown?.language !== undefined) return setLanguage(document, shown.language);
+    if (document.languageId !== 'plaintext') return;
+    const end = document.positionAt(LOOK_AT_CHARACTERS);
+    const text = document.getText(new vscode.Range(new vscode.Position(0, 0), end));
+    const language = guessLanguage(baseName(znode.path), text);
+    if (language !== 'plaintext') await setLanguage(document, language);
+  };
+  return vscode.workspace.onDidOpenTextDocument((document) => void guess(document));
+}
+
+/** The setting may name a language that isn't there: then the text stays as VS Code found it. */
+async function setLanguage(document: vscode.TextDocument, language: string): Promise<void> {
+  await vscode.languages
+    .setTextDocumentLanguage(document, language)
+    .then(undefined, () => undefined);
+}
+
+/**
+ * Colours the znodes of production, and of connections with a colour, that are open in a tab; their rows in the tree too,
+ * but not the whole tree.
+ */
+class ProductionDecorations implements vscode.FileDecorationProvider, Disposable {
+  private readonly store = new DisposableStore();
+  private readonly changed = this.store.add(new vscode.EventEmitter<vscode.Uri[] | undefined>());
+  readonly onDidChangeFileDecorations = this.changed.event;
+
+  constructor(
+    private readonly targetOf: (connectionId: string) => WriteTarget | undefined,
+    onDidChangeTargets: Event<void>,
+  ) {
+    this.store.add(onDidChangeTargets(() => this.changed.fire(undefined)));
+    this.store.add(
+      vscode.window.tabGroups.onDidChangeTabs(({ opened, closed }) =>
+        this.changed.fire(openUris([...opened, ...closed])),
+      ),
+    );
+    this.store.add(vscode.window.registerFileDecorationProvider(this));
+  }
+
+  provideFileDecoration(uri: vscode.Uri): vscode.FileDecoration | undefined {
+    const target = uri.scheme === SCHEME ? this.targetOf(uri.authority) : undefined;
+    const key = uri.toString();
+    const color = target && colorOf(target);
+    if (!color || !openUris().some((one) => one.toString() === key)) return undefined;
+    return new vscode.FileDecoration(undefined, nameOfTarget(target), color);
+  }
+
+  dispose(): void {
+    this.store.dispose();
+  }
 }

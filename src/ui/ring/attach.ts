@@ -29,7 +29,7 @@ export interface RingHostPorts {
   readonly log: Logger;
 }
 
-export interface RingSurroundings {
+export interface RingContext {
   /** Where files of the ring are. */
   readonly folder: RingFolder;
   /** Keeps what the user chose, where there is a document for it. */
@@ -41,11 +41,11 @@ export function attachRing(
   panel: vscode.WebviewPanel,
   choices: RingChoices,
   ports: RingHostPorts,
-  surroundings: RingSurroundings,
+  context: RingContext,
 ): RingController {
   const { webview } = panel;
   const controller = new RingController(choices, {
-    ...ringPorts(ports, surroundings),
+    ...ringPorts(ports, context),
     // A hidden page is gone and asks for all of it again with `ready`.
     post: (message) => void webview.postMessage(message),
   });
@@ -73,10 +73,7 @@ export function questionPorts(
 }
 
 /** What a ring gets from VS Code, from files and from the connections. */
-function ringPorts(
-  ports: RingHostPorts,
-  { folder, keep }: RingSurroundings,
-): Omit<RingPorts, 'post'> {
+function ringPorts(ports: RingHostPorts, { folder, keep }: RingContext): Omit<RingPorts, 'post'> {
   const { sessions, nameOf, ui, log } = ports;
   const texts = ringTexts(folder);
   const actions = new RingActions({

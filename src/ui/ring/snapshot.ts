@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { poolProgramOf } from '../../domain/config/pool';
-import { KINDS } from '../../domain/membership/kinds';
+import { KINDS, type MembershipKind } from '../../domain/membership/kinds';
 import { findPreset } from '../../domain/placement/presets';
 import type { Options, Placement, Preset } from '../../domain/placement/types';
 import type { RingChoices, RingMembers } from '../../domain/ring/choices';
@@ -15,7 +15,6 @@ import type {
 } from '../../protocol/ring';
 import type { RingResult } from './compute';
 import type { FeedState } from './feed';
-import { formatNames } from './layoutNames';
 import { usablePresets } from './presetChoice';
 
 const MAX_PROBLEMS = 50;
@@ -154,3 +153,24 @@ function emptyMessage({ choices, feed }: RingState): string {
   }
   return l10n.t('No servers are currently registered here.');
 }
+
+/** What people call the systems and forms in which servers register themselves. */
+const formatNames = (): Readonly<Record<MembershipKind, string>> => ({
+  addressNames: l10n.t('Addresses as names'),
+  json: 'JSON',
+  curator: 'Apache Curator',
+  dubbo: 'Apache Dubbo',
+  sofaRpc: 'SOFARPC',
+  serverset: 'ServerSet',
+  kafka: 'Apache Kafka',
+  solrLiveNodes: 'Apache Solr: live_nodes',
+  solrState: 'Apache Solr: state.json',
+  codisGroup: l10n.t('Codis: groups'),
+  codisProxy: l10n.t('Codis: proxies'),
+  hbase: 'Apache HBase',
+  helix: l10n.t('Apache Helix: live instances'),
+  helixConfig: l10n.t('Apache Helix: configured instances'),
+  druid: 'Apache Druid',
+  motan: 'Motan',
+  elasticJob: 'ElasticJob',
+});

@@ -1,17 +1,20 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { DisposableStore, type Disposable } from '../../base/disposable';
+import { type Disposable, DisposableStore } from '../../base/disposable';
 import { formatCount } from '../../domain/numbers';
 import { displayName } from '../../domain/znode/displayName';
 import { formatSessionId, formatZxid } from '../../domain/znode/format';
 import { baseName } from '../../domain/znode/path';
 import type { PastChange, PastChanges } from '../../sandbox/dataFolder/pastChanges';
+import { decodeUtf8 } from '../../domain/textCoding';
+import { formatAclEntry } from '../../domain/znode/aclText';
 import { clickedRow } from '../clickedRow';
 import { Commands, ContextKeys, Views } from '../contributions';
 import { plainText } from '../plainText';
 import { describeShortly, describeTime } from '../relativeTime';
+import { readable } from '../readableValue';
+import { decodeRules } from '../settings';
 import { rowsOf, type ChangeRow } from './changeRows';
-import { PastDocuments } from './pastDocuments';
 
 const ICONS = {
   create: 'diff-added',
@@ -117,4 +120,41 @@ function detailsOf({ zxid, session, owned }: PastChange, client: string | undefi
     ...(client === undefined ? [] : [l10n.t('By {0}', displayName(client))]),
     ...(names === '' ? [] : [l10n.t('It owned {0}', names)]),
   ];
+}
+
+const SCHEME = 'zookeeper-past';
+
+/** Read-only documents of what was there before and after a change: the value, or the access list. */
+class PastDocuments implements vscode.TextDocumentContentProvider, Disposable {
+  private readonly store = new DisposableStore();
+  private readonly known = new Map<string, PastChange>();
+
+  constructor() {
+    this.store.add(vscode.workspace.registerTextDocumentContentProvider(SCHEME, this));
+  }
+
+  /** The documents before and after a change. */
+  urisOf(change: PastChange): readonly [vscode.Uri, vscode.Uri] {
+    const { path, zxid, type } = change;
+    const query = `${zxid}-${type}`;
+    this.known.set(path + query, change);
+    const uriOf = (authority: 'before' | 'after'): vscode.Uri =>
+      vscode.Uri.from({ scheme: SCHEME, authority, path, query });
+    return [uriOf('before'), uriOf('after')];
+  }
+
+  provideTextDocumentContent({ authority, path, query }: vscode.Uri): string {
+    const change = this.known.get(path + query);
+    const value = change?.[authority === 'before' ? 'before' : 'after'];
+    if (!change || !value) return '';
+    if (change.type === 'setACL') {
+      return value.acl.map((entry) => `${formatAclEntry(entry)}\n`).join('');
+    }
+    const { bytes } = readable(path, value.data, decodeRules());
+    return decodeUtf8(bytes) ?? '';
+  }
+
+  dispose(): void {
+    this.store.dispose();
+  }
 }

@@ -35,8 +35,8 @@ export function permits(
   // The super user of the digest scheme has no entry in any list.
   if (who.some(({ scheme, user }) => scheme === 'digest' && user === 'super')) return undefined;
   if (granting.some(({ scheme, id }) => who.some((me) => isUser(me, scheme, id)))) return true;
-  const isTold = granting.every(({ scheme }) => TOLD_BY_NAME.has(scheme));
-  return isTold ? false : undefined;
+  const isDecidable = granting.every(({ scheme }) => DECIDED_BY_NAME.has(scheme));
+  return isDecidable ? false : undefined;
 }
 
 /**
@@ -47,7 +47,7 @@ export function isMasked(acl: readonly AclEntry[]): boolean {
   return acl.some(({ scheme, id }) => scheme === 'digest' && /^[^:]*:x$/.test(id));
 }
 
-const TOLD_BY_NAME = new Set(['digest', 'sasl', 'x509', 'world']);
+const DECIDED_BY_NAME = new Set(['digest', 'sasl', 'x509', 'world']);
 
 function isAnyone({ scheme, id }: AclEntry): boolean {
   return scheme === 'world' && id === 'anyone';

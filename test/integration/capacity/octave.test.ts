@@ -8,8 +8,9 @@ import {
   exactClosed,
   schweitzerClosed,
 } from '../../../src/domain/capacity/queueing/closedNetwork';
-import { erlangB, erlangC } from '../../../src/domain/capacity/queueing/erlang';
 import {
+  erlangB,
+  erlangC,
   multiServer,
   type MultiServerLoad,
 } from '../../../src/domain/capacity/queueing/multiServer';

@@ -83,7 +83,8 @@ export async function prepareServer(install, plan, lines, options) {
   ];
   const { startLimitMs = 30_000 } = options;
   return new ZkServer(plan, {
-    ...{ command, startLimitMs },
+    command,
+    startLimitMs,
     logFile: inDirectory('log'),
     securePort: Number(extra['secureClientPort'] ?? 0),
   });

@@ -1,9 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { erlangC } from '../../../src/domain/capacity/queueing/erlang';
+import { erlangC, multiServer } from '../../../src/domain/capacity/queueing/multiServer';
 import { cheHitRatio, lruHitRatio } from '../../simulation/lruCache';
 import { poissonManyServers } from '../../../src/domain/capacity/queueing/manyServers';
-import { multiServer } from '../../../src/domain/capacity/queueing/multiServer';
 import { exactClosed, schweitzerClosed } from '../../../src/domain/capacity/queueing/closedNetwork';
 import { supermarketResponse } from '../../../src/domain/capacity/queueing/supermarket';
 import { harmonic, zipfPopularity } from '../../../src/domain/capacity/queueing/zipf';

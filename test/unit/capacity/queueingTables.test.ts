@@ -1,8 +1,7 @@
 /** Published tables and textbook examples; digits as printed there decide the tolerance. */
 import { describe, it } from 'vitest';
-import { erlangB, erlangC } from '../../../src/domain/capacity/queueing/erlang';
+import { erlangB, erlangC, multiServer } from '../../../src/domain/capacity/queueing/multiServer';
 import { lruHitRatio } from '../../simulation/lruCache';
-import { multiServer } from '../../../src/domain/capacity/queueing/multiServer';
 import { exactClosed, schweitzerClosed } from '../../../src/domain/capacity/queueing/closedNetwork';
 import { supermarketResponse } from '../../../src/domain/capacity/queueing/supermarket';
 import { expectClose, QUANTILE } from './queueingSupport';

@@ -8,7 +8,7 @@ import { EVEN, exactImbalance, spreadOf } from '../../../src/domain/capacity/poo
 import { lruHitRatio } from '../../simulation/lruCache';
 import { exactClosed } from '../../../src/domain/capacity/queueing/closedNetwork';
 import { isProblems } from '../../../src/domain/problem';
-import { itemsForHitRatio } from '../../../src/domain/capacity/scenarios/hitRatio';
+import { itemsForHitRatio } from '../../../src/domain/capacity/scenarios/cache';
 import { membershipLoad, NO_LOAD, together } from '../../../src/domain/capacity/scenarios/load';
 import { simulateQueue } from '../../simulation/queue';
 import { maxChildren } from '../../../src/domain/capacity/ensemble/limits';

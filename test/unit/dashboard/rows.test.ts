@@ -8,7 +8,7 @@ import {
   runsOf,
   timesOf,
 } from '../../../media/dashboard/series';
-import { ticksOf } from '../../../media/dashboard/ticks';
+import { ticksOf } from '../../../media/dashboard/plot';
 import type { Unit } from '../../../src/domain/numbers';
 import { CHARTS, type ChartId } from '../../../src/domain/dashboard/charts';
 import { csvOf } from '../../../src/domain/dashboard/csv';

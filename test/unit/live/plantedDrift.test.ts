@@ -11,8 +11,12 @@ import { planFor } from './live';
 
 const PLAN = planFor(
   {
-    ...{ writesPerSecond: 300, readsPerSecond: 1000, sessions: 300 },
-    ...{ znodes: 10_000, watches: 2000, dataBytes: 1000 },
+    writesPerSecond: 300,
+    readsPerSecond: 1000,
+    sessions: 300,
+    znodes: 10_000,
+    watches: 2000,
+    dataBytes: 1000,
   },
   { voters: 3 },
 );
@@ -42,10 +46,16 @@ function asPlanned(): Map<string, Server> {
       name,
       {
         role: at === 0 ? 'leader' : 'follower',
-        ...{ writes: 100, reads: 333, writeMs: 3, fsyncMs: 0.6 },
+        writes: 100,
+        reads: 333,
+        writeMs: 3,
+        fsyncMs: 0.6,
         gauges: {
-          ...{ znode_count: 10_000, approximate_data_size: 10_400_000, watch_count: 660 },
-          ...{ global_sessions: 300, num_alive_connections: 100 },
+          znode_count: 10_000,
+          approximate_data_size: 10_400_000,
+          watch_count: 660,
+          global_sessions: 300,
+          num_alive_connections: 100,
         },
         conf: {
           ...Object.fromEntries(keys.map(({ key, value }) => [key, String(value)])),

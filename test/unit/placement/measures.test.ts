@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { balanceOf, keyLoads, zipf } from '../../../src/domain/placement/balance';
 import { keyMovement, movement } from '../../../src/domain/placement/movement';
-import { simulatePolicy } from '../../../src/domain/placement/simulatePolicy';
+import { simulatePolicy } from '../../../src/domain/placement/strategies';
 import { bytesOf } from './fixtures';
 import { addresses, ok, place, servers } from './place';
 

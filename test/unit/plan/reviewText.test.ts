@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { linesOf } from '../../../src/ui/plan/wizard/reviewText';
+import { linesOf } from '../../../src/ui/plan/wizard/review';
 
 const linesIn = (text: string) =>
   linesOf(text).flatMap(({ label, detail }) => (detail === undefined ? [label] : [label, detail]));

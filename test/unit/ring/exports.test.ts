@@ -52,8 +52,10 @@ const CHANGES: Readonly<Record<string, WhatIf>> = {
   'reweights a server': { removed: [], added: [], weights: { '10.0.0.1:11211': 7 } },
   'loses a zone': { removed: [], added: [], lostZones: ['west'] },
   'changes the preset and an option': {
-    ...{ removed: [], added: [] },
-    ...{ preset: 'libmemcached-ketama', options: { hash: 'crc' } },
+    removed: [],
+    added: [],
+    preset: 'libmemcached-ketama',
+    options: { hash: 'crc' },
   },
 };
 

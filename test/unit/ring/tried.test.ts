@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { loadLines, parseLoadLines } from '../../../media/ring/loadLines';
+import { loadLines, parseLoadLines } from '../../../media/ring/adjust';
 import { chipsOf, isTried, restored } from '../../../media/ring/tried';
 import { ringStrings } from '../../../src/domain/ring/strings';
 import type { RingSnapshot } from '../../../src/protocol/ring';

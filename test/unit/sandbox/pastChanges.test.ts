@@ -39,7 +39,12 @@ describe.each(DATA_FOLDERS)('the changes in %s', (name) => {
 
 it('take no other deletions below one', () => {
   const deleted = (path: string, zxid: bigint, session: bigint, time: number): PastChange => ({
-    ...{ zxid, time, session, path: path as ZPath, type: 'delete', cause: undefined },
+    zxid,
+    time,
+    session,
+    path: path as ZPath,
+    type: 'delete',
+    cause: undefined,
     before: { data: new Uint8Array(0), acl: OPEN_ACL },
     after: undefined,
     owned: [],

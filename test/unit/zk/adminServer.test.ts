@@ -2,12 +2,12 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   ADMIN_COMMANDS,
+  type AdminCommand,
   answerOf,
   isAdminCommand,
+  parseExactJson,
   readAdminCommand,
-  type AdminCommand,
 } from '../../../src/zk/adminServer';
-import { parseExactJson } from '../../../src/zk/exactJson';
 import { ServerCommandError } from '../../../src/zk/serverCommandError';
 import { anyCharacter } from '../anyCharacter';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseExactJson } from '../../../src/zk/exactJson';
+import { parseExactJson } from '../../../src/zk/adminServer';
 import { parseCons, parseDump, pingsOf, readConnections } from '../../../src/zk/ensemble/clients';
 
 /** Answers of a real 3.8.0. */

@@ -2,8 +2,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Random } from '../../../src/base/random';
 import { ROOT } from '../../../src/domain/znode/path';
 import type { ZkClient } from '../../../src/zk/client';
-import { Arrivals } from '../../../src/zk/load/arrivals';
-import { Generator } from '../../../src/zk/load/generator';
+import { Arrivals, Generator } from '../../../src/zk/load/generator';
 import { LoadZnodes } from '../../../src/zk/load/loadZnodes';
 import { Recorder } from '../../../src/zk/load/recorder';
 
@@ -87,8 +86,13 @@ describe('a generator', () => {
     const znodes = { read: () => request, write: () => request } as unknown as LoadZnodes;
     const onSecond = vi.fn();
     const running = new Generator(znodes, {
-      ...{ reads: 0, writes: 0, ...rates, onSecond },
-      ...{ seconds: 5, sessions: 1, mostLogBytes: 1_000_000 },
+      reads: 0,
+      writes: 0,
+      ...rates,
+      onSecond,
+      seconds: 5,
+      sessions: 1,
+      mostLogBytes: 1_000_000,
       signal: new AbortController().signal,
       onError: (message) => expect.fail(message),
     }).run();

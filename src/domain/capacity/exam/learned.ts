@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { percent } from '../../numbers';
 import { writeThroughput } from '../ensemble/throughput';
-import type { CalibratedInput } from '../../live/calibrate';
+import type { CalibratedInput } from '../plan/document';
 import type { Evaluation } from '../plan/evaluate';
 import type { PlanInput } from '../plan/inputFields';
 import { type Exam, isDisturbed } from './exam';

@@ -11,6 +11,17 @@ export const MAX_DOCUMENT = 4_000_000;
 /** Where inputs come from that were measured: a sentence by field, such as `ensemble.fsyncMs`. */
 export type Provenance = Readonly<Record<string, string>>;
 
+/** A measured value for an input of a plan, with where it comes from. */
+export interface CalibratedInput {
+  /** `ensemble.fsyncMs` */
+  readonly field: string;
+  readonly value: number;
+  readonly was: number;
+  readonly from: string;
+  /** The check that the measurement fails, which it would have to pass for this value. */
+  readonly doubt: string | undefined;
+}
+
 /** A `*.zkplan.json`: what was said in it, with every default. */
 export interface PlanDocument {
   readonly input: PlanInput;

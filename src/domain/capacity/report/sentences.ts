@@ -26,9 +26,9 @@ export function sentencesIn(text: string): ReportSentences {
   const leaves = leavesOf()
     .filter(({ path }) => path.length > 1) // the title is that of the page
     .flatMap((leaf) => entriesOf(leaf, root) ?? [leaf]);
-  const said = leaves.filter(({ path }) => isSet(path));
+  const given = leaves.filter(({ path }) => isSet(path));
   const groups = new Map<string, Leaf[]>();
-  for (const leaf of said) {
+  for (const leaf of given) {
     const group = pathText(leaf.path.slice(0, leaf.path[0] === 'uses' ? 2 : 1));
     groups.set(group, [...(groups.get(group) ?? []), leaf]);
   }

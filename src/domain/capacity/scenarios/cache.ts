@@ -3,9 +3,8 @@ import type { InputOf } from '../plan/inputFields';
 import { about } from '../plan/report';
 import { bytes, percent, short } from '../../numbers';
 import type { Constraint } from '../pool/sizing';
-import { zipfShare } from '../queueing/zipf';
+import { zipfPopularity, zipfShare } from '../queueing/zipf';
 import { type Demand, storage } from './demand';
-import { itemsForHitRatio } from './hitRatio';
 import { NO_LOAD } from './load';
 
 /** A distributed cache in front of a slower store. */
@@ -118,4 +117,29 @@ function missStorm(limit: number, misses: number, at: (servers: number) => numbe
           )
         : l10n.t('Raise the capacity of the backing store.'),
   };
+}
+
+/**
+ * How many of `items` a cache must hold to answer a share `goal` of the reads, by Che's
+ * approximation: the characteristic time T with Σ p_i(1 − e^{−p_i·T}) = goal fills
+ * Σ(1 − e^{−p_i·T}) places. Newton from the left on a concave function, so it needs no bracket.
+ */
+export function itemsForHitRatio(items: number, exponent: number, goal: number): number {
+  const popularity = zipfPopularity(items, exponent);
+  let time = 0;
+  for (let step = 0; step < 200; step++) {
+    let missing = goal;
+    let slope = 0;
+    for (const { items: count, probability: p } of popularity) {
+      const absent = Math.exp(-p * time);
+      missing -= count * p * (1 - absent);
+      slope += count * p * p * absent;
+    }
+    if (missing <= 1e-12) break;
+    time += missing / slope;
+  }
+  return popularity.reduce(
+    (sum, { items: count, probability }) => sum - count * Math.expm1(-probability * time),
+    0,
+  );
 }

@@ -51,7 +51,7 @@ export interface Profile<F extends Fields = Fields> {
   readonly title: string;
   /** What has an `example` is asked for. */
   readonly asks: F;
-  readonly load: (said: GroupOf<F>) => UseLoad;
+  readonly load: (given: GroupOf<F>) => UseLoad;
 }
 
 export const profile = <F extends Fields>(given: Profile<F>): Profile<F> => given;

@@ -70,10 +70,10 @@ export function loadOf(use: UseLoad, factor: number): ZooKeeperLoad {
 /** What each system of a plan does to ZooKeeper. */
 export function profileLoads(uses: UseInputs): NamedLoad[] {
   return (Object.keys(PROFILES) as ProfileName[]).flatMap((name) => {
-    const said = uses[name];
-    if (said === undefined) return [];
+    const given = uses[name];
+    if (given === undefined) return [];
     // The parser read each with the fields of the same profile.
-    const load = PROFILES[name].load as (said: object) => UseLoad;
-    return [{ name, ...load(said) }];
+    const load = PROFILES[name].load as (given: object) => UseLoad;
+    return [{ name, ...load(given) }];
   });
 }

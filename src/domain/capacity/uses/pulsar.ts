@@ -26,15 +26,15 @@ export const pulsar = profile({
       default: 3,
     }),
   },
-  load: (said) => {
-    const { brokers, bookies, topics, subscriptions, messagesPerSecond: rate } = said;
+  load: (given) => {
+    const { brokers, bookies, topics, subscriptions, messagesPerSecond: rate } = given;
     const full = (LEDGER_ENTRIES * topics) / Math.max(rate, 1e-9);
     const rollovers = topics / Math.min(LONGEST, Math.max(SHORTEST, full));
     return {
       sessions: estimated(2 * (brokers + bookies), l10n.t('2 per broker and bookie')),
       sessionTimeoutMs: documented(30_000, l10n.t('metadataStoreSessionTimeoutMillis')),
       znodes: estimated(
-        topics * (2 + 2 * subscriptions + said.ledgersKept),
+        topics * (2 + 2 * subscriptions + given.ledgersKept),
         l10n.t('per topic: 2, plus 2 per subscription, plus the topic’s ledgers'),
       ),
       watches: estimated(50 * brokers + 10 * bookies, l10n.t('50 per broker, 10 per bookie')),
@@ -53,9 +53,9 @@ export const pulsar = profile({
         (10 * topics * (1 + subscriptions)) / brokers,
         l10n.t('10 for each topic and subscription of a broker that dies'),
       ),
-      biggestBytes: estimated(100 + 50 * said.ledgersKept, l10n.t('50 B per ledger of a topic')),
+      biggestBytes: estimated(100 + 50 * given.ledgersKept, l10n.t('50 B per ledger of a topic')),
       mostChildren: measured(
-        Math.ceil(topics / said.namespaces),
+        Math.ceil(topics / given.namespaces),
         l10n.t('topics in a namespace; the limit is about 10,000 (PIP-157)'),
       ),
       childNameBytes: 100,

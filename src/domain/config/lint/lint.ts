@@ -1,11 +1,13 @@
-import type { PlanFacts } from '../facts';
+import { isPlannedAlone, type PlanFacts } from '../facts';
 import { oneLine } from '../text';
-import { parseZooCfg } from '../zooCfgParse';
+import { cfgNumber, parseZooCfg, type ZooCfg } from '../zooCfgParse';
+import { isServerKey } from '../serverLine';
+import { diskKeys, ensembleKeys, leaderServes, limitKeys, timeoutKeys } from '../zooKeys';
 import { lintEntries } from './entries';
-import { lintQuorum, lintServers } from './ensemble';
+import { isOneMachine, lintQuorum, lintServers, votersOf } from './ensemble';
 import { type Finding, MOST_FINDINGS } from './finding';
-import { lintAgainstPlan } from './plan';
 import { lintDevice, lintServer } from './server';
+import { setValue } from './fixes';
 
 /** A plan that lies beside the file. */
 export interface NearbyPlan {
@@ -45,4 +47,40 @@ export function looksLikeZooCfg(text: string): boolean {
     (values.has('tickTime') && values.has('dataDir')) ||
     [...values.keys()].some((key) => /^server\.\d+$/.test(key) && values.has('initLimit'))
   );
+}
+
+/** Where the file says something else than the plan beside it. */
+function lintAgainstPlan(cfg: ZooCfg, facts: PlanFacts, planFile: string): Finding[] {
+  const keys = [
+    ...timeoutKeys(facts),
+    ...limitKeys(facts),
+    ...diskKeys(facts),
+    ...(isPlannedAlone(facts) ? [] : ensembleKeys(leaderServes(facts) || isOneMachine(cfg))),
+  ];
+  const differing = keys.flatMap(({ key, value, reason }): Finding[] => {
+    const entry = cfg.values.get(key);
+    if (entry === undefined) return [];
+    const isSame =
+      typeof value === 'number' ? cfgNumber(cfg, key) === value : entry.value === value;
+    if (isSame) return [];
+    return [
+      {
+        code: 'planValue',
+        args: [key, String(value), planFile, reason],
+        severity: 'warning',
+        range: entry.valueRange,
+        fix: setValue(entry, String(value)),
+      },
+    ];
+  });
+  return [...differing, ...voters(cfg, facts, planFile)];
+}
+
+function voters(cfg: ZooCfg, { computed }: PlanFacts, planFile: string): Finding[] {
+  const count = votersOf(cfg);
+  const planned = computed.shape.shape.voters;
+  const first = [...cfg.values.values()].find(({ key }) => isServerKey(key));
+  if (first === undefined || count === undefined || count === planned) return [];
+  const args = [String(count), String(planned), planFile];
+  return [{ code: 'planVoters', args, severity: 'warning', range: first.keyRange }];
 }

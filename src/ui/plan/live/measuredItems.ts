@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { CalibratedInput } from '../../../domain/live/calibrate';
+import type { CalibratedInput } from '../../../domain/capacity/plan/document';
 import type { PickManyQuestion } from '../../userInput';
 
 /**

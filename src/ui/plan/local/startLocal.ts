@@ -1,12 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import { setTimeout } from 'node:timers/promises';
+import { dirname, resolve } from 'node:path';
 import { abortable } from '../../../base/async';
 import { countTogether, type LocalServerStatus } from '../../../zk/local/serverStatus';
+import type { ServerEntry } from '../../../domain/config/serverLine';
 import { Cancelled } from '../../userInput';
 import type { Work } from '../../work';
+import { realPathOf } from '../../workspaceFiles';
 import { type ChoicePorts, chooseStart, type LocalProcess, type Start } from './choice';
-import type { LocalServer } from './setup';
-import { isServer } from './standing';
+import { type LocalServer, membersOf } from './setup';
 import { startOrder } from './startOrder';
 
 /** A process that was started here and still runs. */
@@ -171,3 +173,26 @@ async function untilServing(
     }
   }
 }
+
+/** Whether it is this server, with the data and the list that its files have now. */
+async function isServer(
+  { conf }: LocalServerStatus,
+  { folder, dataDirs, members }: LocalServer,
+): Promise<boolean> {
+  const dataDir = conf?.get('dataDir');
+  if (conf === undefined || dataDir === undefined) return false;
+  const [real, expected] = await Promise.all(
+    [dirname(dataDir), resolve(folder, dataDirs[0] ?? '')].map(realPathOf),
+  );
+  const isSameFolder = typeof real === 'string' && real === expected;
+  return isSameFolder && listOf(membersOf(conf)) === listOf(members);
+}
+
+/** A server that is the only one in its list says that it has none. */
+const listOf = (members: readonly ServerEntry[]): string =>
+  members.length < 2
+    ? ''
+    : members
+        .map(({ id, line }) => [id, line.quorumPort, line.electionPort, line.role].join(':'))
+        .sort()
+        .join();
