@@ -3,7 +3,7 @@ import type { Problem } from '../domain/problem';
 import { createPlacement } from '../domain/placement/createPlacement';
 import { findPreset } from '../domain/placement/presets';
 import type { Options, OptionValue, Placement, Preset, Server } from '../domain/placement/types';
-import { parseServerList } from '../domain/ring/servers';
+import { parseServerList } from '../domain/ring/parseChoices';
 import { UsageError } from './command';
 import { open } from 'node:fs/promises';
 import { messageOf } from '../base/assert';
@@ -63,7 +63,7 @@ function valueOf(text: string, example: OptionValue): OptionValue | undefined {
 }
 
 /** The servers in a file, in its order. */
-export async function serversIn(path: string): Promise<Server[]> {
+export async function serversIn(path: string): Promise<readonly Server[]> {
   const servers = parseServerList(await readJsonFile(path));
   if (typeof servers === 'string') throw new Error(`${path}: ${servers}`);
   refuseControls(servers, path);

@@ -1,3 +1,7 @@
+import * as l10n from '@vscode/l10n';
+import { isObject } from '../base/json';
+import { map, text } from './fields/fields';
+
 /**
  * Where to go instead of a `host:port`, for ensembles behind containers and tunnels. `*` stands for all of
  * them, and has the gateway to go through.
@@ -10,18 +14,19 @@ const SSH = /^ssh:\/\/(?:\w[\w.-]*@)?\w[\w.-]*(?::\d{1,5})?$/;
 const KUBERNETES = /^kubernetes:\/\/([\w%][\w.%~-]*)\/([a-z0-9][a-z0-9-]*)$/;
 const ADDRESS = /^(\[[0-9a-fA-F:.]+\]|\w(?:[\w.-]*\w)?):(\d{1,5})$/;
 
-/** Reads `addressMap` of an entry, or says what is wrong. */
-export function parseAddressMap(raw: unknown): AddressMap | string {
-  if (typeof raw !== 'object' || raw === null || Array.isArray(raw)) {
-    return '"addressMap" must be an object';
-  }
-  const entries = Object.entries(raw) as [string, unknown][];
-  const isRight = ([from, to]: [string, unknown]): boolean =>
-    from === EVERY ? isGateway(to) : isAddress(from) && isAddress(to);
-  return entries.every(isRight)
-    ? (raw as AddressMap)
-    : '"addressMap" must have host:port both as names and as values, or "*" and ssh://host or kubernetes://context/namespace';
-}
+/** `addressMap` of an entry of the setting. */
+export const ADDRESS_MAP_FIELD = map('', text('', { most: 10_000 }), {
+  rule: {
+    fits: (value) =>
+      isObject(value) &&
+      Object.entries(value).every(([from, to]) =>
+        from === EVERY ? isGateway(to) : isAddress(from) && isAddress(to),
+      ),
+    expected: l10n.t(
+      'an object that maps host:port to host:port, or "*" to ssh://host or kubernetes://context/namespace',
+    ),
+  },
+});
 
 /** What everything goes through: `ssh://user@host:port`, or `kubernetes://context/namespace`. */
 export function gatewayOf(map: AddressMap | undefined): string | undefined {

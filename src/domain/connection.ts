@@ -1,9 +1,8 @@
+import * as l10n from '@vscode/l10n';
 import type { AddressMap } from './addressMap';
-import { MAX_ID_LENGTH, parseEntry } from './connectionEntry';
+import { type COLORS, MAX_ID_LENGTH, parseEntry } from './connectionEntry';
 import { withTls, type TlsSettings } from './connectionTls';
 
-/** Those of VS Code's charts, which every theme has. */
-export const COLORS = ['none', 'red', 'orange', 'yellow', 'green', 'blue', 'purple'] as const;
 export type ConnectionColor = (typeof COLORS)[number];
 
 /**
@@ -63,13 +62,14 @@ export function parseProfiles(raw: unknown, origin: ConnectionProfile['origin'])
   const profiles: ConnectionProfile[] = [];
   const problems: string[] = [];
   const ids = new Set<string>();
+  const scope = origin === 'user' ? l10n.t('user settings') : l10n.t('workspace settings');
   if (raw !== undefined && raw !== null && !Array.isArray(raw)) {
-    problems.push(`connections (${origin} settings): must be a list`);
+    problems.push(`connections (${scope}): ${l10n.t('The setting must be a list.')}`);
   }
   for (const [index, entry] of entriesOf(raw).entries()) {
     const parsed = parseEntry(entry, origin);
     const problem = typeof parsed === 'string' ? parsed : duplicateOf(ids, parsed.id);
-    if (problem) problems.push(`connections[${index}] (${origin} settings): ${problem}`);
+    if (problem) problems.push(`connections[${index}] (${scope}): ${problem}`);
     if (problem || typeof parsed === 'string') continue;
     ids.add(parsed.id);
     profiles.push(parsed);
@@ -78,7 +78,7 @@ export function parseProfiles(raw: unknown, origin: ConnectionProfile['origin'])
 }
 
 function duplicateOf(ids: ReadonlySet<string>, id: string): string | undefined {
-  return ids.has(id) ? 'another entry before it has the same "id"' : undefined;
+  return ids.has(id) ? l10n.t('An earlier entry has the same id.') : undefined;
 }
 
 /**

@@ -1,5 +1,7 @@
+import * as l10n from '@vscode/l10n';
 import type { ConnectionProfile } from './connection';
 import { locateFile, problemOfFilePath, type Folders } from './connectionFiles';
+import { flag, group, optional, text } from './fields/fields';
 
 /**
  * How a profile speaks TLS; an empty one trusts the usual authorities. Files are absolute paths, or
@@ -20,35 +22,27 @@ export interface TlsSettings {
 const FILES = ['caFile', 'certFile', 'keyFile', 'pfxFile'] as const;
 const KEYS: ReadonlySet<string> = new Set([...FILES, 'verifyServerName']);
 
-/** Reads `tls` of an entry, or says what is wrong: nothing faulty is taken for less security. */
-export function parseTls(raw: unknown, origin: ConnectionProfile['origin']): TlsSettings | string {
-  if (typeof raw !== 'object' || raw === null || Array.isArray(raw)) {
-    return '"tls" must be an object';
-  }
-  const given = raw as Record<string, unknown>;
-  const { verifyServerName } = given;
-  const files: Partial<Record<(typeof FILES)[number], string>> = {};
-  for (const key of FILES) {
-    const path = given[key];
-    if (path === undefined) continue;
-    if (typeof path !== 'string') return `"tls.${key}" must be a text`;
-    const problem = problemOfFilePath(path, origin);
-    if (problem) return `"tls.${key}" ${FILE_PROBLEMS[problem]}`;
-    files[key] = path;
-  }
-  if (files.pfxFile && (files.certFile || files.keyFile)) {
-    return '"tls.pfxFile" has certificate and key: leave out "certFile" and "keyFile"';
-  }
-  if (files.keyFile && !files.certFile) return '"tls.keyFile" needs "certFile"';
-  if (verifyServerName === undefined) return files;
-  if (typeof verifyServerName !== 'boolean') return '"tls.verifyServerName" must be true or false';
-  return { ...files, verifyServerName };
+/** `tls` of an entry of the setting. */
+export function tlsField(origin: ConnectionProfile['origin']) {
+  const rule = {
+    fits: (path: unknown) => typeof path === 'string' && !problemOfFilePath(path, origin),
+    expected: l10n.t(
+      'an absolute path, or one that starts with ~/ or, in workspace settings, {0}/',
+      '${workspaceFolder}',
+    ),
+  };
+  const file = optional(text('', { most: 10_000, rule }));
+  const files = { caFile: file, certFile: file, keyFile: file, pfxFile: file };
+  return group('', { ...files, verifyServerName: optional(flag('')) }, { allowsOthers: true });
 }
 
-const FILE_PROBLEMS = {
-  notAbsolute: 'must be an absolute path or start with ~/',
-  workspaceOnly: 'may start with ${workspaceFolder} only in the settings of a workspace',
-};
+/** Why these files don't go together. */
+export function problemOfTls({ certFile, keyFile, pfxFile }: TlsSettings): string | undefined {
+  if (pfxFile && (certFile || keyFile)) {
+    return l10n.t('tls.pfxFile contains the certificate and key. Remove certFile and keyFile.');
+  }
+  return keyFile && !certFile ? l10n.t('tls.keyFile requires certFile.') : undefined;
+}
 
 /** The same with absolute paths. */
 export function locateTls(tls: TlsSettings, folders: Folders): TlsSettings {

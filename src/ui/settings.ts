@@ -40,11 +40,14 @@ export function stepsPerSecond(): number | undefined {
   return value === 0 ? undefined : read(Settings.editRate, DEFAULT_STEPS_PER_SECOND);
 }
 
-/** How values of znodes are decoded; what isn't as it should be is left out. */
-export function decodeRules(): readonly DecodeRule[] {
-  const setting = vscode.workspace.getConfiguration(PREFIX).get<unknown>(Settings.decoders);
-  return parseRules(setting).rules;
-}
+const readDecoders = () =>
+  parseRules(vscode.workspace.getConfiguration(PREFIX).get<unknown>(Settings.decoders));
+
+/** How values of znodes are decoded, without the entries that have a problem. */
+export const decodeRules = (): readonly DecodeRule[] => readDecoders().rules;
+
+/** What is wrong with those entries, as sentences. */
+export const decodeRuleProblems = (): readonly string[] => readDecoders().problems;
 
 export function onDidChangeDecodeRules(listener: () => void): vscode.Disposable {
   return vscode.workspace.onDidChangeConfiguration((event) => {

@@ -1,9 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Ajv } from 'ajv';
 import { format } from 'oxfmt';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { planSchema } from '../../src/domain/capacity/plan/planSchema';
-import { KINDS } from '../../src/domain/membership/kinds';
+import { connectionField } from '../../src/domain/connectionEntry';
+import { type Schema, schemaOf } from '../../src/domain/fields/jsonSchema';
+import { RING_FIELD } from '../../src/domain/ring/ringFields';
+import { RULE_FIELD } from '../../src/domain/values/rules';
 import { usablePresets } from '../../src/ui/ring/presetChoice';
 
 /** Writes these files. */
@@ -17,34 +21,60 @@ const textsIn = (path: string) =>
 const textOf = async (schema: object): Promise<string> =>
   (await format('schema.json', JSON.stringify(schema, null, 2), { printWidth: 100 })).code;
 
-it('the schema of plans is what the parser’s fields describe', async () => {
-  await expect(await textOf(planSchema()), HINT).toMatchFileSnapshot(fileOf('zkplan'));
-});
-
-it('the schema of plans is in Chinese as far as its texts are translated', async () => {
-  const texts = textsIn('l10n/bundle.l10n.zh-cn.json');
-  const translated = JSON.stringify(planSchema(), (key, value: unknown) =>
-    key === 'description' && typeof value === 'string' ? (texts[value] ?? value) : value,
+/** The parser takes any name for a preset, and the picture says which it doesn't know. */
+function ringSchema(): object {
+  const presets = usablePresets.map(({ id }) => id);
+  const schema = { $schema: 'http://json-schema.org/draft-07/schema#', ...schemaOf(RING_FIELD) };
+  const text = JSON.stringify(schema, (key, value: Schema) =>
+    key === 'preset' ? { description: value['description'], enum: presets } : value,
   );
-  const schema = JSON.parse(translated) as object;
-  await expect(await textOf(schema), HINT).toMatchFileSnapshot(fileOf('zkplan', '.zh-cn'));
+  return JSON.parse(text) as object;
+}
+
+describe.each([
+  ['zkplan', planSchema],
+  ['zkring', ringSchema],
+])('the schema %s', (name, schema) => {
+  it('is what the parser’s fields describe', async () => {
+    await expect(await textOf(schema()), HINT).toMatchFileSnapshot(fileOf(name));
+  });
+
+  it('is in Chinese as far as its texts are translated', async () => {
+    const texts = textsIn('l10n/bundle.l10n.zh-cn.json');
+    const translated = JSON.stringify(schema(), (key, value: unknown) =>
+      key === 'description' && typeof value === 'string' ? (texts[value] ?? value) : value,
+    );
+    const text = await textOf(JSON.parse(translated) as object);
+    await expect(text, HINT).toMatchFileSnapshot(fileOf(name, '.zh-cn'));
+  });
 });
 
-it('the schema of rings has every preset and format of members', async () => {
-  const schema = JSON.parse(read(fileOf('zkring'))) as {
-    readonly properties: {
-      readonly preset: { enum: readonly string[] };
-      readonly members: {
-        readonly oneOf: readonly { properties: { layout?: { enum: readonly string[] } } }[];
-      };
-    };
+it('the schema of rings takes a pool of a proxy’s configuration', () => {
+  const isValid = new Ajv({ strict: false }).compile(JSON.parse(read(fileOf('zkring'))) as object);
+  const members = { file: 'haproxy.cfg', pool: 'caches', since: 'commit' };
+  expect(isValid({ members })).toBe(true);
+  expect(isValid({ members: { ...members, since: 'yesterday' } })).toBe(false);
+});
+
+/** The names of all fields in a schema, and what can be chosen in them. */
+function outline({ properties = {}, items, enum: choices, default: value }: Schema): unknown {
+  if (items) return [outline(items as Schema)];
+  const fields = Object.entries(properties as Record<string, Schema>);
+  if (fields.length > 0) return Object.fromEntries(fields.map(([key, one]) => [key, outline(one)]));
+  return choices ? { choices, value } : {};
+}
+
+it.each([
+  ['connections', connectionField('user')],
+  ['values.decoders', RULE_FIELD],
+])('the setting %s has the fields that its parser reads', (name, field) => {
+  const { contributes } = JSON.parse(read(join(ROOT, 'package.json'))) as {
+    contributes: { configuration: { properties: Record<string, Schema> }[] };
   };
-  const { preset, members } = schema.properties;
-  preset.enum = usablePresets.map(({ id }) => id);
-  const [znode] = members.oneOf;
-  if (!znode?.properties.layout) throw new Error('The first kind of members is a znode.');
-  znode.properties.layout.enum = KINDS;
-  await expect(await textOf(schema), HINT).toMatchFileSnapshot(fileOf('zkring'));
+  const [setting = {}] = contributes.configuration.flatMap(({ properties }) =>
+    [properties[`zookeeperWorkbench.${name}`]].filter((one) => one !== undefined),
+  );
+  expect(outline(setting)).toEqual([outline(schemaOf(field))]);
 });
 
 /** A schema with the texts that another one has at the same places. */
@@ -58,9 +88,9 @@ function withTexts(schema: unknown, texts: unknown): unknown {
   return Array.isArray(schema) ? entries.map(([, value]) => value) : Object.fromEntries(entries);
 }
 
-it.each(['zkring', 'znodes'])('the schema %s differs in Chinese by its texts', async (name) => {
-  const file = fileOf(name, '.zh-cn');
-  const schema = withTexts(JSON.parse(read(fileOf(name))), JSON.parse(read(file)));
+it('the schema of exports differs in Chinese by its texts', async () => {
+  const file = fileOf('znodes', '.zh-cn');
+  const schema = withTexts(JSON.parse(read(fileOf('znodes'))), JSON.parse(read(file)));
   const text = await textOf(schema as object);
   await expect(text, HINT).toMatchFileSnapshot(file);
   const english = text.match(/"(?:title|description)": "[^"\p{Script=Han}]*"/gu);

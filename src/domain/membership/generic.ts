@@ -1,8 +1,9 @@
 import * as l10n from '@vscode/l10n';
+import type { JsonObject } from '../../base/json';
 import { decodeUtf8 } from '../textCoding';
 import { ROOT } from '../znode/path';
 import { addressOf, parseAddress } from '../address';
-import { field, readObject, type JsonObject } from './json';
+import { field, readObject } from './json';
 import { type ChildInput, type ChildParser, type Draft, type MemberState } from './member';
 
 /** Where a registration in JSON keeps what; dots lead into objects, `endpoint.host`. */

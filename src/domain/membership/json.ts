@@ -1,12 +1,11 @@
 import * as l10n from '@vscode/l10n';
+import { isObject, type JsonObject } from '../../base/json';
 import { isGzip } from '../znode/text';
 import { decodeUtf8 } from '../textCoding';
 
 /** As large as a znode can be by default (`jute.maxbuffer`), and deeper than any registration. */
 const MAX_BYTES = 1 << 20;
 const MAX_DEPTH = 32;
-
-export type JsonObject = Readonly<Record<string, unknown>>;
 
 /** The JSON object in the data of a child, or the reason why there is none. */
 export function readObject(data: Uint8Array | undefined): JsonObject | string {
@@ -40,10 +39,6 @@ export function field(object: unknown, name: string): unknown {
 export function textField(object: unknown, name: string): string | undefined {
   const value = field(object, name);
   return typeof value === 'string' && value !== '' ? value : undefined;
-}
-
-export function isObject(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function isTooDeep(text: string): boolean {

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
+import type { JsonObject } from '../../base/json';
 import { addressOf, parseAddress } from '../address';
-import { field, readObject, textField, type JsonObject } from './json';
+import { field, readObject, textField } from './json';
 import { type ChildInput, type Draft } from './member';
 
 /**

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
+import { isObject } from '../../base/json';
 import { parseAddress } from '../address';
-import { field, isObject, readObject, textField } from './json';
+import { field, readObject, textField } from './json';
 import { type ChildInput, type Draft } from './member';
 
 /** `host:port_context`, the context percent-encoded and empty for the root (`ZkController`). */

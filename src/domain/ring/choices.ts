@@ -15,7 +15,7 @@ export type RingMembers =
   | { readonly servers: readonly Server[] }
   /**
    * A JSON file of servers as `zkw --servers` takes it or, with the name of a pool, the configuration of a
-   * proxy or client. Relative to the ring file, inside its workspace.
+   * proxy or client. Relative to the workspace folder.
    */
   | {
       readonly file: string;
@@ -29,7 +29,7 @@ export type RingKeySource =
   | { readonly list: readonly string[] }
   /** Such as `user:{1..100000}`, see `keyPattern.ts`. */
   | { readonly pattern: string }
-  /** One key on a line; relative to the ring file, inside its workspace. */
+  /** One key on a line; relative to the workspace folder. */
   | { readonly file: string }
   /** The names of the children of a znode. */
   | { readonly connection: string; readonly path: string };

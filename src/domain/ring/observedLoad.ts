@@ -1,4 +1,5 @@
-import { field, isObject } from '../membership/json';
+import { isObject } from '../../base/json';
+import { field } from '../membership/json';
 import { parseCsv } from '../csv';
 import { nameOf } from '../placement/members';
 import type { Server } from '../placement/types';

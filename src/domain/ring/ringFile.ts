@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { isObject } from '../membership/json';
+import { isObject } from '../../base/json';
 import type { RingChoices } from './choices';
 import { parseChoices } from './parseChoices';
+import { RING_FIELD } from './ringFields';
 
 export const RING_FILE_ENDING = '.zkring.json';
 
@@ -9,10 +10,7 @@ export const RING_FILE_ENDING = '.zkring.json';
 const MAX_LENGTH = 4 << 20;
 
 /** What of a document is known to be a choice, in the order in which it is written. */
-const FIELDS: readonly (keyof RingChoices)[] = [
-  ...(['title', 'members', 'preset', 'options', 'replicas', 'distinctZones', 'keys'] as const),
-  ...(['popularity', 'rates', 'load', 'whatIf'] as const),
-];
+const FIELDS = Object.keys(RING_FIELD.fields) as (keyof RingChoices)[];
 
 export interface ReadRing {
   /** Undefined when the text is no JSON, or names no members. */

@@ -1,3 +1,7 @@
+import * as l10n from '@vscode/l10n';
+import { choice, group, list, optional, text } from '../fields/fields';
+import { readField } from '../fields/readField';
+import { isProblems } from '../problem';
 import { charsetOf } from './charset';
 import { matchesPath } from './glob';
 import { STEPS, type Step } from './layers';
@@ -14,49 +18,43 @@ export interface DecodeRule {
   readonly language?: string;
 }
 
-/** Longer chains and patterns are nobody's, and cost time for every value. */
-const MAX_STEPS = 8;
-const MAX_PATTERN_LENGTH = 1000;
+const CHARSET = {
+  fits: (name: unknown) => typeof name === 'string' && charsetOf(name) !== undefined,
+  expected: l10n.t('an encoding such as utf-8 or gb18030'),
+};
 
-/** The rules in a setting; entries that aren't as they should be are left out and named. */
+/**
+ * An entry of the setting `values.decoders`, whose fields package.json explains. Longer chains and
+ * patterns are nobody's, and cost time for every value.
+ */
+export const RULE_FIELD = group(
+  '',
+  {
+    pattern: text('', { most: 1000 }),
+    chain: optional(list('', choice('', STEPS), { most: 8 })),
+    charset: optional(text('', { rule: CHARSET })),
+    language: optional(text('')),
+  },
+  { allowsOthers: true },
+);
+
+/** The rules in a setting. An entry with a fault is left out as a whole, and named in `problems`. */
 export function parseRules(setting: unknown): { rules: DecodeRule[]; problems: string[] } {
   const rules: DecodeRule[] = [];
   const problems: string[] = [];
   const entries: readonly unknown[] = Array.isArray(setting) ? setting : [];
-  entries.forEach((entry, i) => {
-    const rule = parseRule(entry);
-    if (typeof rule === 'string') problems.push(`entry ${i + 1}: ${rule}`);
-    else rules.push(rule);
-  });
+  for (const [index, entry] of entries.entries()) {
+    const rule = readField(RULE_FIELD, entry, { where: `values.decoders[${index}]` });
+    if (isProblems(rule)) problems.push(...rule.map(({ message }) => message));
+    else {
+      const charset = rule.charset && charsetOf(rule.charset);
+      rules.push({ ...rule, ...(charset && { charset }) });
+    }
+  }
   return { rules, problems };
 }
 
 /** The first rule whose pattern the path matches. */
 export function findRule(path: string, rules: readonly DecodeRule[]): DecodeRule | undefined {
   return rules.find(({ pattern }) => matchesPath(pattern, path));
-}
-
-function parseRule(entry: unknown): DecodeRule | string {
-  if (typeof entry !== 'object' || entry === null) return 'not an object';
-  const { pattern, chain, charset, language } = entry as Record<string, unknown>;
-  if (typeof pattern !== 'string' || pattern === '' || pattern.length > MAX_PATTERN_LENGTH) {
-    return 'pattern is missing';
-  }
-  if (chain !== undefined && !isChain(chain)) {
-    return `chain must list at most ${MAX_STEPS} of ${STEPS.join(', ')}`;
-  }
-  const name = typeof charset === 'string' ? charsetOf(charset) : undefined;
-  if (charset !== undefined && name === undefined) return 'unknown charset';
-  if (language !== undefined && typeof language !== 'string') return 'language is no text';
-  return {
-    pattern,
-    ...(chain && { chain }),
-    ...(name !== undefined && { charset: name }),
-    ...(language !== undefined && { language }),
-  };
-}
-
-function isChain(value: unknown): value is Step[] {
-  if (!Array.isArray(value) || value.length > MAX_STEPS) return false;
-  return value.every((step) => (STEPS as readonly unknown[]).includes(step));
 }

@@ -12,7 +12,7 @@ import { movement } from '../../domain/placement/movement';
 import { findDefinition, presets } from '../../domain/placement/presets';
 import type { Placement } from '../../domain/placement/types';
 import { isProblems, type Problem } from '../../domain/problem';
-import { parseServerList } from '../../domain/ring/servers';
+import { parseServerList } from '../../domain/ring/parseChoices';
 import { decodeUtf8, encodeUtf8 } from '../../domain/textCoding';
 import { decodeValue } from '../../domain/values/decode';
 import { PERMISSIONS } from '../../domain/znode/acl';

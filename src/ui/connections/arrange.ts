@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { COLORS, type ConnectionColor, type ConnectionProfile } from '../../domain/connection';
-import { cleanName } from '../../domain/connectionEntry';
+import type { ConnectionColor, ConnectionProfile } from '../../domain/connection';
+import { cleanName, COLORS } from '../../domain/connectionEntry';
 import type { UserInput } from '../userInput';
 import type { ConnectionStore } from './connectionStore';
 

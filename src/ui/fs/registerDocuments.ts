@@ -11,7 +11,7 @@ import { guessLanguage } from '../../domain/znode/language';
 import { registerCommand } from '../commands';
 import { Commands, SCHEME } from '../contributions';
 import { describeWriteError } from '../errorText';
-import { addDecodeRule, onDidChangeDecodeRules } from '../settings';
+import { decodeRuleProblems, addDecodeRule, onDidChangeDecodeRules } from '../settings';
 import { askToSignIn } from '../signIn';
 import { nameOfTarget, type WriteTarget } from '../target';
 import { parseZnodeUri } from '../uri';
@@ -71,6 +71,11 @@ export function registerDocuments(feature: DocumentsFeature): Documents {
       for (const { id } of sessions.all()) files.recheck(id);
     }),
   );
+  const logFaultyRules = (): void => {
+    for (const problem of decodeRuleProblems()) feature.log.warn(problem);
+  };
+  logFaultyRules();
+  store.add(onDidChangeDecodeRules(logFaultyRules));
   store.add(onDidChangeDecodeRules(() => files.decodeAnew()));
   store.add(files.onDidRead(feature.onRead));
   store.add(

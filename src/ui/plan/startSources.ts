@@ -6,7 +6,7 @@ import { cfgInputs } from '../../domain/live/cfgInputs';
 import { DOCUMENT_VERSION, readPlan } from '../../domain/capacity/plan/document';
 import { type FoundInput, measuredInputs } from '../../domain/live/measuredInputs';
 import { fieldAt, pathText, withValueAt } from '../../domain/capacity/plan/paths';
-import { readField } from '../../domain/capacity/plan/parse';
+import { readField } from '../../domain/fields/readField';
 import { isProblems } from '../../domain/problem';
 import { leavesFolder } from '../../domain/config/inside';
 import { MAX_CFG_LENGTH, parseZooCfg } from '../../domain/config/zooCfgParse';

@@ -1,11 +1,9 @@
 import { KINDS } from '../../domain/membership/kinds';
 import { withIdsOf } from '../../domain/placement/members';
-import { parseKeySource, parseLoad, parseRates, parseWhatIf } from '../../domain/ring/parseChoices';
+import { parseChoice, parseWhatIf } from '../../domain/ring/parseChoices';
 import type { RingChoices } from '../../domain/ring/choices';
+import { MAX_REPLICAS } from '../../domain/ring/ringFields';
 import type { FromRingPage } from '../../protocol/ring';
-
-const MAX_REPLICAS = 10;
-const MAX_EXPONENT = 5;
 
 /** Choices after what the user did on the page; the same object when that chooses nothing. */
 export function choose(choices: RingChoices, message: FromRingPage): RingChoices {
@@ -19,18 +17,18 @@ export function choose(choices: RingChoices, message: FromRingPage): RingChoices
     case 'whatIf':
       return { ...choices, whatIf: parseWhatIf(message.whatIf) };
     case 'keySource':
-      return withOnly(choices, 'keys', parseKeySource(message.source));
+      return withOnly(choices, 'keys', parseChoice('keys', message.source));
     case 'popularity':
-      return withOnly(choices, 'popularity', positive(message.exponent));
+      return withOnly(choices, 'popularity', parseChoice('popularity', message.exponent));
     case 'replicas': {
       const count = Math.min(MAX_REPLICAS, Math.max(1, Math.floor(message.count) || 1));
       const more = withOnly(choices, 'replicas', count > 1 ? count : undefined);
       return withOnly(more, 'distinctZones', message.distinctZones || undefined);
     }
     case 'rates':
-      return withOnly(choices, 'rates', parseRates(message.rates));
+      return withOnly(choices, 'rates', parseChoice('rates', message.rates));
     case 'load':
-      return withOnly(choices, 'load', parseLoad(message.load));
+      return withOnly(choices, 'load', parseChoice('load', message.load));
     case 'keepIds': {
       const { members } = choices;
       if (!('servers' in members)) return choices;
@@ -67,6 +65,3 @@ export function withOnly<K extends keyof RingChoices>(
   if (value !== undefined) entries.push([name, value]);
   return Object.fromEntries(entries) as unknown as RingChoices;
 }
-
-const positive = (value: number | undefined): number | undefined =>
-  value !== undefined && value > 0 && value <= MAX_EXPONENT ? value : undefined;

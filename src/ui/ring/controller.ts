@@ -6,7 +6,7 @@ import { isProblems } from '../../domain/placement/createPlacement';
 import { keyMovement, movement } from '../../domain/placement/movement';
 import type { Placement } from '../../domain/placement/types';
 import type { RingChoices, RingMembers } from '../../domain/ring/choices';
-import { MAX_LISTED_KEYS } from '../../domain/ring/parseChoices';
+import { MAX_LISTED_KEYS } from '../../domain/ring/ringFields';
 import type { ReadRing } from '../../domain/ring/ringFile';
 import { encodeUtf8 } from '../../domain/textCoding';
 import { displayName } from '../../domain/znode/displayName';

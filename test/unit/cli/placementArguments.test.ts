@@ -3,7 +3,7 @@ import { UsageError } from '../../../src/cli/command';
 import { accessTo } from '../../../src/cli/ensemble';
 import { bytesOfKey, encodingOf } from '../../../src/cli/keys';
 import { optionsOf, presetOf, problemsAsError } from '../../../src/cli/placementArguments';
-import { parseServerList } from '../../../src/domain/ring/servers';
+import { parseServerList } from '../../../src/domain/ring/parseChoices';
 import type { Preset } from '../../../src/domain/placement/types';
 
 const preset = {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Field } from '../../../src/domain/capacity/plan/fields';
+import type { Field } from '../../../src/domain/fields/fields';
 import { PLAN_FIELD } from '../../../src/domain/capacity/plan/inputFields';
 import { INPUT_LABELS } from '../../../src/domain/capacity/words/inputLabels';
 

@@ -1,7 +1,17 @@
 import { problem, type Problem } from '../../problem';
 import type { Unit } from '../../numbers';
-import { choice, group, list, open, real, share, type ValueOf, whole } from '../plan/fields';
-import { readField } from '../plan/parse';
+import {
+  choice,
+  group,
+  list,
+  open,
+  real,
+  share,
+  type ValueOf,
+  whole,
+  text,
+} from '../../fields/fields';
+import { readField } from '../../fields/readField';
 
 /** What an exam asks of a plan, in this order. */
 export const PROMISES = [
@@ -33,8 +43,8 @@ const point = group('Mean seconds of a write at so many operations a second.', {
 /** The form of a `*.zkexam.json`. Rates are per second, times in seconds. */
 const EXAM_FIELD = group('How a plan did on one machine.', {
   version: whole('Version of this form.', { least: 1, most: 1 }),
-  at: { kind: 'text', help: 'When it began, ISO 8601.' },
-  live: { kind: 'text', help: 'The ensemble, where it was one that others use too.', default: '' },
+  at: text('When it began, ISO 8601.'),
+  live: text('The ensemble, where it was one that others use too.', { default: '' }),
   machine: group('What the machine did before the load that is marked.', {
     processors: whole('Processors for servers and load together.'),
     otherWork: share('Part of their time that other programs took before.'),
@@ -66,7 +76,7 @@ const EXAM_FIELD = group('How a plan did on one machine.', {
   measured: list('The curve that was measured.', point),
   ended: group('How it ended.', {
     by: choice('By whom.', ENDS, 'nobody'),
-    message: { kind: 'text', help: 'What was said.', default: '' },
+    message: text('What was said.', { default: '' }),
   }),
 });
 
@@ -103,7 +113,7 @@ export function marked(promise: ExamPromise, measured: number, machine: Machine)
 /** Reads a `*.zkexam.json`. */
 export function parseExam(json: string): Exam | Problem[] {
   try {
-    return readField(EXAM_FIELD, JSON.parse(json)) as Exam | Problem[];
+    return readField(EXAM_FIELD, JSON.parse(json));
   } catch (error) {
     return [problem('notJson', '', String(error))];
   }

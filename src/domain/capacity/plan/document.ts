@@ -1,8 +1,10 @@
 import * as l10n from '@vscode/l10n';
+import { isObject } from '../../../base/json';
+import { map, text } from '../../fields/fields';
 import { isProblems, type Problem, problem } from '../../problem';
 import { fromVersion1 } from './fromVersion1';
 import { PLAN_FIELD, type PlanInput } from './inputFields';
-import { readField } from './parse';
+import { readField } from '../../fields/readField';
 
 export const DOCUMENT_VERSION = 2;
 /** Longer documents are refused before they are read. */
@@ -10,6 +12,10 @@ export const MAX_DOCUMENT = 4_000_000;
 
 /** Where inputs come from that were measured: a sentence by field, such as `ensemble.fsyncMs`. */
 export type Provenance = Readonly<Record<string, string>>;
+export const MEASURED_FIELD = map(
+  l10n.t('Where measured inputs come from: a sentence for each field.'),
+  text('', { most: MAX_DOCUMENT }),
+);
 
 /** A measured value for an input of a plan, with where it comes from. */
 export interface CalibratedInput {
@@ -47,7 +53,7 @@ export function parsePlan(text: string): PlanDocument | Problem[] {
 
 /** The same for a document that is parsed already. */
 export function readPlan(value: unknown): PlanDocument | Problem[] {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+  if (!isObject(value)) {
     return [
       problem('badValue', '', l10n.t('The plan must be a JSON object with "version" and inputs.')),
     ];
@@ -65,16 +71,8 @@ export function readPlan(value: unknown): PlanDocument | Problem[] {
     );
     return [problem('version', 'version', message)];
   }
-  const input = readField(PLAN_FIELD, inputs) as PlanInput | Problem[];
+  const input = readField(PLAN_FIELD, inputs);
   if (isProblems(input)) return input;
-  const measured = provenance(from);
+  const measured = readField(MEASURED_FIELD, from, { where: 'measured' });
   return isProblems(measured) ? measured : { input, measured };
-}
-
-function provenance(value: unknown): Provenance | Problem[] {
-  const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
-  const isFit = isObject && Object.values(value).every((text) => typeof text === 'string');
-  if (isFit) return value as Provenance;
-  const message = l10n.t('"measured" must be an object with a string for each measured field.');
-  return [problem('badValue', 'measured', message)];
 }

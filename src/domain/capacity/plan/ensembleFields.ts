@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { DEFAULT_MAX_BUFFER } from '../ensemble/limits';
 import { DISKS, HARDWARE } from '../ensemble/presets';
 import { MOST_VOTERS } from '../../quorum';
-import { choice, count, flag, group, open, part, real, share, whole } from './fields';
+import { choice, count, flag, group, open, part, real, share, whole } from '../../fields/fields';
 
 const MIB = 2 ** 20;
 const GIB = 2 ** 30;

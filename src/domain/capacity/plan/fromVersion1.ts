@@ -1,10 +1,6 @@
-import type { Field } from './fields';
+import { isObject, type JsonObject } from '../../../base/json';
+import type { Field } from '../../fields/fields';
 import { PLAN_FIELD } from './inputFields';
-
-type JsonObject = Readonly<Record<string, unknown>>;
-
-const isObject = (value: unknown): value is JsonObject =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /**
  * A document of version 1 as one of today. It had every default and the results; what is a default
@@ -47,9 +43,7 @@ function withoutDefaults(field: Field, value: unknown): unknown {
     if (own === undefined) return [[name, given] as const];
     const left = withoutDefaults(own, given);
     const initial = OLD_DEFAULTS[name] ?? ('default' in own ? own.default : undefined);
-    return left === initial || (own.kind !== 'optional' && isEmpty(left))
-      ? []
-      : [[name, left] as const];
+    return left === initial || (!own.isOptional && isEmpty(left)) ? [] : [[name, left] as const];
   });
   return Object.fromEntries(entries);
 }

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { ensemble } from './ensembleFields';
-import { count, group, open, real, type ValueOf, whole } from './fields';
+import { count, group, open, real, type ValueOf, whole, text } from '../../fields/fields';
 import { coordination, pool } from './poolFields';
 import { profileFields } from '../uses/profiles';
 import { POOL_USES } from './scenarioFields';
@@ -68,7 +68,7 @@ const ownLoad = group(
 export const PLAN_FIELD = group(
   l10n.t('A capacity plan for Workbench for Apache ZooKeeper. Enter only what you know.'),
   {
-    title: { kind: 'text', help: l10n.t('Title of the plan.'), default: '' },
+    title: text(l10n.t('Title of the plan.'), { default: '' }),
     uses: group(l10n.t('The systems that use the ensemble, and what you know about them.'), {
       ...profileFields,
       ...POOL_USES,

@@ -1,4 +1,5 @@
-import type { Field } from './fields';
+import { isObject } from '../../../base/json';
+import type { Field } from '../../fields/fields';
 import { PLAN_FIELD } from './inputFields';
 
 /** The way to a value of a document: `['pool', 'instanceTypes', 0, 'slots']`. */
@@ -64,7 +65,7 @@ export function withValueAt(value: unknown, path: FieldPath, changed: unknown): 
     list[step] = withValueAt(list[step], rest, changed);
     return list;
   }
-  const inside = typeof value === 'object' && value !== null && !Array.isArray(value) ? value : {};
+  const inside = isObject(value) ? value : {};
   const own = valueAt(inside, [step]);
   return { ...inside, [step]: withValueAt(own, rest, changed) };
 }

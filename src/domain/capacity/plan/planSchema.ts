@@ -1,19 +1,12 @@
-import { DOCUMENT_VERSION } from './document';
+import { DOCUMENT_VERSION, MEASURED_FIELD } from './document';
 import { PLAN_FIELD } from './inputFields';
-import { type Schema, schemaOf } from './jsonSchema';
+import { type Schema, schemaOf } from '../../fields/jsonSchema';
 
 /** The smallest document of use, shown by editors. */
 const EXAMPLE = {
   version: DOCUMENT_VERSION,
   title: 'Search',
   uses: { solr: { nodes: 6, collections: 20, shards: 2, replicas: 2 } },
-};
-
-const MEASURED: Schema = {
-  description: 'Where measured inputs come from: a sentence by the name of the field.',
-  type: 'object',
-  additionalProperties: { type: 'string' },
-  examples: [{ 'ensemble.fsyncMs': 'mean of all servers over 30 s' }],
 };
 
 /** The JSON schema (draft-07) of `*.zkplan.json`; `media/zkplan.schema.json` is its text. */
@@ -30,7 +23,7 @@ export function planSchema(): Schema {
       $schema: { description: 'This schema.', type: 'string' },
       version: { description: 'Version of this form.', const: DOCUMENT_VERSION },
       ...inputs.properties,
-      measured: MEASURED,
+      measured: schemaOf(MEASURED_FIELD),
     },
     required: ['version', ...inputs.required],
     examples: [EXAMPLE],

@@ -1,6 +1,18 @@
 import * as l10n from '@vscode/l10n';
 import { presets } from '../../placement/presets';
-import { choice, count, flag, group, list, part, real, share, whole } from './fields';
+import {
+  choice,
+  count,
+  flag,
+  group,
+  list,
+  part,
+  real,
+  share,
+  whole,
+  text,
+  options,
+} from '../../fields/fields';
 
 const MIB = 2 ** 20;
 const GIB = 2 ** 30;
@@ -8,7 +20,7 @@ const GIB = 2 ** 30;
 const LEAST_STORAGE = 16 * MIB;
 
 const instanceType = group(l10n.t('A type of server that the pool can be built from.'), {
-  name: { kind: 'text', help: l10n.t('Name for the report.') },
+  name: text(l10n.t('Name for the report.')),
   requestsPerSecond: real(
     l10n.t(
       'Requests per second that one server can handle, or one of its slots if it has several.',
@@ -51,14 +63,11 @@ export const pool = group(
       presets.map(({ id }) => id),
       'random',
     ),
-    presetOptions: {
-      kind: 'options',
-      help: l10n.t('Options of the preset that differ from its defaults.'),
-    },
-    serverAddresses: list(l10n.t('Server addresses, if known. Their exact shares are used.'), {
-      kind: 'text',
-      help: 'host:port',
-    }),
+    presetOptions: options(l10n.t('Options of the preset that differ from its defaults.')),
+    serverAddresses: list(
+      l10n.t('Server addresses, if known. Their exact shares are used.'),
+      text('host:port'),
+    ),
     loadCapFactor: real(
       l10n.t(
         'Highest load of a server, as a multiple of the mean (HAProxy hash-balance-factor / 100). 0 means no limit.',

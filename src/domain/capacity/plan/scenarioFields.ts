@@ -1,5 +1,16 @@
 import * as l10n from '@vscode/l10n';
-import { count, flag, list, type NumberField, optional, part, real, share, whole } from './fields';
+import {
+  count,
+  flag,
+  group,
+  list,
+  type NumberField,
+  optional,
+  part,
+  real,
+  share,
+  whole,
+} from '../../fields/fields';
 
 type TypicalRange = readonly [number, number];
 const perSecond = (help: string, asked: Pick<NumberField, 'typical' | 'example'> = {}) =>
@@ -246,8 +257,8 @@ const database = {
 
 /** Uses that have servers of their own, which the plan sizes too; a plan has one of them at most. */
 export const POOL_USES = {
-  cache: optional(l10n.t('Distributed cache'), cache),
-  metadata: optional(l10n.t('File-system metadata'), metadata),
-  queue: optional(l10n.t('Message queue'), queue),
-  database: optional(l10n.t('Distributed database'), database),
+  cache: optional(group(l10n.t('Distributed cache'), cache)),
+  metadata: optional(group(l10n.t('File-system metadata'), metadata)),
+  queue: optional(group(l10n.t('Message queue'), queue)),
+  database: optional(group(l10n.t('Distributed database'), database)),
 } as const;

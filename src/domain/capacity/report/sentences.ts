@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import type { Field } from '../plan/fields';
+import type { Field } from '../../fields/fields';
 import { fromVersion1 } from '../plan/fromVersion1';
 import { POOL_USES } from '../plan/scenarioFields';
-import { measureOf } from '../plan/measures';
+import { measureOf } from '../../fields/measures';
 import {
   fieldAt,
   type FieldPath,

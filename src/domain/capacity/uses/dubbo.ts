@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { count, whole } from '../plan/fields';
+import { count, whole } from '../../fields/fields';
 import { counted, documented, estimated, measured, profile } from './profile';
 
 /** A registered URL: 300 to 700 bytes. */

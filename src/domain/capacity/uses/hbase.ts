@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { count, whole } from '../plan/fields';
+import { count, whole } from '../../fields/fields';
 import { documented, estimated, profile } from './profile';
 
 /** Write-ahead logs that are not yet shipped to a peer. */

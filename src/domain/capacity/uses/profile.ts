@@ -1,4 +1,4 @@
-import type { Fields, GroupOf } from '../plan/fields';
+import type { Fields, GroupOf } from '../../fields/fields';
 import type { Accuracy } from '../result';
 
 /** A number that follows from what an operator said, and how it is known. */

@@ -1,5 +1,12 @@
 import { NO_LOAD, type ZooKeeperLoad } from '../scenarios/load';
-import { type Fields, type GroupOf, optional, type OptionalField } from '../plan/fields';
+import {
+  type Fields,
+  group,
+  type GroupField,
+  type GroupOf,
+  type Optional,
+  optional,
+} from '../../fields/fields';
 import { clickhouse } from './clickhouse';
 import { curator } from './curator';
 import { druid } from './druid';
@@ -30,12 +37,15 @@ export const PROFILES = {
 
 type Profiles = typeof PROFILES;
 export type ProfileName = keyof Profiles;
-type ProfileFields = { readonly [K in ProfileName]: OptionalField<Profiles[K]['asks']> };
+type ProfileFields = { readonly [K in ProfileName]: Optional<GroupField<Profiles[K]['asks']>> };
 export type UseInputs = GroupOf<ProfileFields>;
 
 /** What a plan may say of each of them. */
 export const profileFields = Object.fromEntries(
-  Object.entries(PROFILES).map(([name, { title, asks }]) => [name, optional<Fields>(title, asks)]),
+  Object.entries(PROFILES).map(([name, { title, asks }]) => [
+    name,
+    optional(group<Fields>(title, asks)),
+  ]),
 ) as ProfileFields;
 
 export interface NamedLoad extends UseLoad {

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { count, real, whole } from '../plan/fields';
+import { count, real, whole } from '../../fields/fields';
 import { documented, estimated, measured, profile } from './profile';
 
 /** A ledger ends with so many entries, but not before 10 minutes, and always after 4 hours. */

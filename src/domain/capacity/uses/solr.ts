@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { count } from '../plan/fields';
+import { count } from '../../fields/fields';
 import { counted, documented, estimated, profile } from './profile';
 
 /** Changes of one collection are merged for up to two seconds, so a minute of them is no more. */

@@ -1,5 +1,5 @@
 import { DISKS, HARDWARE } from '../ensemble/presets';
-import type { ChoiceField } from '../plan/fields';
+import type { ChoiceField } from '../../fields/fields';
 import type { FieldPath } from '../plan/paths';
 import { presets } from '../../placement/presets';
 

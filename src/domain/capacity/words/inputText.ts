@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import type { Field } from '../plan/fields';
-import { measureOf } from '../plan/measures';
+import type { Field } from '../../fields/fields';
+import { measureOf } from '../../fields/measures';
 import type { FieldPath } from '../plan/paths';
 import { formatQuantity } from '../../quantity';
 import { choiceItems } from './choices';

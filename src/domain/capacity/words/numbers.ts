@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { HUGE, type NumberField } from '../plan/fields';
+import { HUGE, type NumberField } from '../../fields/fields';
 import { bareNumber, formatQuantity, type Measure, parseQuantity, readings } from '../../quantity';
 
 /**

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { measureOf } from '../../../domain/capacity/plan/measures';
+import { measureOf } from '../../../domain/fields/measures';
 import type { Leaf } from '../../../domain/capacity/plan/paths';
 import { parseQuantity } from '../../../domain/quantity';
 import type { Question } from '../../userInput';

@@ -10,8 +10,8 @@ import {
   valueAt,
   withValueAt,
 } from '../../../domain/capacity/plan/paths';
-import type { Field } from '../../../domain/capacity/plan/fields';
-import { readField } from '../../../domain/capacity/plan/parse';
+import type { Field } from '../../../domain/fields/fields';
+import { readField } from '../../../domain/fields/readField';
 import { isProblems, type Problem } from '../../../domain/problem';
 import type { Memento } from '../../memento';
 import type { UserInput } from '../../userInput';

@@ -1,0 +1,229 @@
+import * as l10n from '@vscode/l10n';
+import { isObject, type JsonObject } from '../../base/json';
+import { type Problem, problem } from '../problem';
+import { formatQuantity } from '../quantity';
+import {
+  ABOVE_ZERO,
+  type CollectionField,
+  type Field,
+  type GroupField,
+  HUGE,
+  isRequired,
+  MAX_ENTRIES,
+  MAX_TEXT,
+  type NumberField,
+  type OneOfField,
+  type ValueOf,
+} from './fields';
+import { measureOf } from './measures';
+
+const MAX_PROBLEMS = 20;
+
+export interface ReadOptions {
+  /** What problems call the value itself, such as `servers`; its parts are named from there. */
+  readonly where?: string;
+  /** Problems never repeat a value, which may be a secret. */
+  readonly hidesValues?: boolean;
+}
+
+/** Parsed JSON with every default filled in, or what is wrong and where (20 problems at most). */
+export function readField<F extends Field>(
+  field: F,
+  json: unknown,
+  options?: ReadOptions,
+): ValueOf<F> | Problem[] {
+  const { value, problems } = readPartly(field, json, options);
+  return value === undefined || problems.length > 0 ? problems : value;
+}
+
+/**
+ * The same, but keeps what can be used: a wrong value counts as left out, and so does a group that
+ * lacks a required one. `value` is undefined when that goes up to the top.
+ */
+export function readPartly<F extends Field>(
+  field: F,
+  json: unknown,
+  { where = '', hidesValues = false }: ReadOptions = {},
+): { readonly value: ValueOf<F> | undefined; readonly problems: Problem[] } {
+  const reader = new Reader(hidesValues);
+  const value = reader.read(field, json, where) as ValueOf<F> | undefined;
+  return { value, problems: reader.problems };
+}
+
+class Reader {
+  readonly problems: Problem[] = [];
+
+  constructor(private readonly hidesValues: boolean) {}
+
+  read(field: Field, value: unknown, where: string): unknown {
+    if (!fits(field, value)) return this.wrong(field, value, where);
+    if ('item' in field) return this.collection(field, value as JsonObject, where);
+    const group = field.kind === 'oneOf' ? variantOf(field, value) : field;
+    return group?.kind === 'group' ? this.group(group, value as JsonObject, where) : value;
+  }
+
+  private collection(
+    { kind, item, most }: CollectionField<string, Field>,
+    value: JsonObject,
+    where: string,
+  ) {
+    const names = Object.keys(value);
+    if (names.length > most) {
+      const message = l10n.t('{0} has more entries than the limit of {1}.', where, most);
+      this.report('badValue', where, message);
+    }
+    const entries = names.slice(0, most).flatMap((name) => {
+      const at = kind === 'list' ? `${where}[${name}]` : inside(where, clip(name));
+      const read = this.read(item, value[name], at);
+      return read === undefined ? [] : [[name, read] as const];
+    });
+    return kind === 'list' ? entries.map(([, read]) => read) : Object.fromEntries(entries);
+  }
+
+  private group({ fields, allowsOthers }: GroupField, value: JsonObject, where: string) {
+    const others = allowsOthers
+      ? []
+      : Object.keys(value).filter((one) => !Object.hasOwn(fields, one));
+    for (const name of others.slice(0, MAX_PROBLEMS)) {
+      const known = nearestName(name, Object.keys(fields)) ?? '';
+      const message = l10n.t('{0} is not recognized. Did you mean {1}?', clip(name), known);
+      this.report('unknownField', inside(where, clip(name)), message);
+    }
+    const read: Record<string, unknown> = {};
+    let isComplete = true;
+    for (const [name, field] of Object.entries(fields)) {
+      const at = inside(where, name);
+      const given = Object.hasOwn(value, name) ? value[name] : undefined;
+      const own = given === undefined ? this.absent(field, at) : this.read(field, given, at);
+      const kept = own ?? (isRequired(field) ? undefined : this.absent(field, at));
+      if (kept !== undefined) read[name] = kept;
+      else if (isRequired(field)) isComplete = false;
+    }
+    return isComplete ? read : undefined;
+  }
+
+  private absent(field: Field, where: string): unknown {
+    if (field.isOptional) return undefined;
+    if ('default' in field) return field.default;
+    if (field.kind === 'group') return this.group(field, {}, where);
+    if (!isRequired(field)) return field.kind === 'list' ? [] : {};
+    if (field.help === '' || field.kind === 'oneOf') return this.wrong(field, undefined, where);
+    return this.report('missing', where, l10n.t('{0} is missing: {1}', where, field.help));
+  }
+
+  private wrong(field: Field, value: unknown, where: string): undefined {
+    const name = where === '' ? l10n.t('The document') : where;
+    const expected = field.rule?.expected ?? expectedOf(field, where);
+    const message =
+      value === undefined
+        ? l10n.t('{0} is missing. Expected: {1}.', name, expected)
+        : this.hidesValues
+          ? l10n.t('{0} is not valid. Expected: {1}.', name, expected)
+          : l10n.t('{0} is {1}. Expected: {2}.', name, clip(shown(value)), expected);
+    return this.report('badValue', where, message);
+  }
+
+  private report(code: string, where: string, message: string): undefined {
+    if (this.problems.length < MAX_PROBLEMS) this.problems.push(problem(code, where, message));
+    return undefined;
+  }
+}
+
+/** Whether a value is of the field's kind and keeps its rule. What is inside is checked later. */
+function fits(field: Field, value: unknown): boolean {
+  if (field.rule?.fits(value) === false) return false;
+  switch (field.kind) {
+    case 'number':
+      if (typeof value !== 'number' || (field.whole && !Number.isInteger(value))) return false;
+      return value >= field.minimum && value <= field.maximum;
+    case 'choice':
+      return typeof value === 'string' && field.values.includes(value);
+    case 'flag':
+      return typeof value === 'boolean';
+    case 'text':
+      return typeof value === 'string' && value.length <= field.most;
+    case 'options':
+      if (!isObject(value) || Object.keys(value).length > MAX_ENTRIES) return false;
+      return Object.values(value).every((one) => OPTION_TYPES.has(typeof one));
+    case 'list':
+      return Array.isArray(value) && value.length >= field.least;
+    case 'map':
+    case 'group':
+      return isObject(value);
+    case 'oneOf':
+      return variantOf(field, value) !== undefined;
+  }
+}
+
+const OPTION_TYPES = new Set(['string', 'number', 'boolean']);
+
+const firstNameOf = ({ fields }: GroupField): string => Object.keys(fields)[0] ?? '';
+
+function variantOf({ variants }: OneOfField, value: unknown): GroupField | undefined {
+  return variants.find((variant) => isObject(value) && Object.hasOwn(value, firstNameOf(variant)));
+}
+
+function expectedOf(field: Field, where: string): string {
+  switch (field.kind) {
+    case 'number':
+      return expectedNumber(field, where);
+    case 'choice':
+      return l10n.t('one of {0}', field.values.join(', '));
+    case 'flag':
+      return l10n.t('true or false');
+    case 'text':
+      return l10n.t('a string of up to {0} characters', field.most);
+    case 'options':
+      return l10n.t('an object with strings, numbers, true or false');
+    case 'list':
+      return l10n.t('a list with {0} to {1} entries', field.least, field.most);
+    case 'map':
+    case 'group':
+      return l10n.t('an object');
+    case 'oneOf':
+      return l10n.t('an object with one of {0}', field.variants.map(firstNameOf).join(', '));
+  }
+}
+
+/** `a number of at least 1000000 (1 MB)`: in the unit of the file, and as people write it. */
+function expectedNumber(field: NumberField, where: string): string {
+  if (field.minimum === ABOVE_ZERO) return l10n.t('a number above 0');
+  const [, name = ''] = /([^.[]+)(?:\[\d+\])*$/.exec(where) ?? [];
+  const measure = measureOf(name, field);
+  const shown = (value: number): string => {
+    const text = formatQuantity(value, measure);
+    return value === 0 || text === String(value) ? String(value) : `${value} (${text})`;
+  };
+  const [least, most] = [shown(field.minimum), shown(field.maximum)];
+  if (field.maximum >= HUGE) {
+    return field.whole
+      ? l10n.t('a whole number of at least {0}', least)
+      : l10n.t('a number of at least {0}', least);
+  }
+  return field.whole
+    ? l10n.t('a whole number from {0} to {1}', least, most)
+    : l10n.t('a number from {0} to {1}', least, most);
+}
+
+/** Lists and objects by their kind alone: a hostile one may be deeper than can be written. */
+function shown(value: unknown): string {
+  if (Array.isArray(value)) return l10n.t('a list');
+  return isObject(value) ? l10n.t('an object') : JSON.stringify(value);
+}
+
+const clip = (text: string): string => (text.length > 40 ? `${text.slice(0, 40)}…` : text);
+const inside = (where: string, name: string): string => (where === '' ? name : `${where}.${name}`);
+
+/** The known name that shares the most letter pairs with a misspelled one. */
+function nearestName(name: string, known: readonly string[]): string | undefined {
+  const pairs = (text: string): string[] =>
+    Array.from({ length: Math.max(0, text.length - 1) }, (_, i) =>
+      text.slice(i, i + 2).toLowerCase(),
+    );
+  const asked = new Set(pairs(name.slice(0, MAX_TEXT)));
+  const scored = known.map((candidate) => {
+    const own = pairs(candidate);
+    return { candidate, score: own.filter((pair) => asked.has(pair)).length / (own.length + 1) };
+  });
+  return scored.sort((a, b) => b.score - a.score)[0]?.candidate;
+}
