@@ -57,7 +57,7 @@ describe('an assistant', () => {
     ]);
     const found = await ask('find_znodes', { path: '/', text: 'needle' });
     assert.deepEqual(found, { searched: 'names', matches: [] });
-    await assert.rejects(ask('list_znodes', { path: '/', connection: 'Live' }), /Name one of/);
+    await assert.rejects(ask('list_znodes', { path: '/', connection: 'Live' }), /Specify one of/);
     const read = async (name: string) =>
       (await ask('read_znode', { path: `/app/${name}` }))['value'];
     assert.match(String(await read('plain')), /^Hidden/);
@@ -85,7 +85,7 @@ describe('an assistant', () => {
     });
     await opened;
     await allow({ [id]: 'protected' });
-    await assert.rejects(ask('list_znodes', { path: '/', connection: id }), /Name one of/);
+    await assert.rejects(ask('list_znodes', { path: '/', connection: id }), /Specify one of/);
     await allow(undefined);
     await disconnect(id);
   });
@@ -109,8 +109,8 @@ describe('an assistant', () => {
   it('has a plan compared with what runs', async () => {
     const plan = { ensemble: { voters: 3 } };
     const text = await textOf('compare_plan', { plan, connection: 'dev' });
-    assert.match(text, /^Different from the plan: [1-9]/);
+    assert.match(text, /^Checks that differ from the plan: [1-9]/);
     const hidden = textOf('compare_plan', { plan, connection: 'Live' });
-    await assert.rejects(hidden, /Name one of/);
+    await assert.rejects(hidden, /Specify one of/);
   });
 });

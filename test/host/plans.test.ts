@@ -35,7 +35,10 @@ describe('plans', () => {
     try {
       const create = () => vscode.commands.executeCommand('zookeeperWorkbench.plan.new');
       const [said] = await answering([undefined], create);
-      assert.match(said ?? '', /^A plan is a file of the workspace\. Open a folder first\./);
+      assert.match(
+        said ?? '',
+        /^A plan is saved as a file in the workspace\. Open a folder first\./,
+      );
     } finally {
       Object.defineProperty(workspace, 'workspaceFolders', own);
     }
@@ -46,7 +49,7 @@ describe('plans', () => {
     const write = () =>
       vscode.commands.executeCommand('zookeeperWorkbench.plan.writeConfig', loose);
     const [said] = await answering([undefined], write);
-    assert.match(said ?? '', /^Open the folder of the plan first/);
+    assert.match(said ?? '', /^Open the plan’s folder first/);
   });
 
   it('are completed by their schema', async () => {
@@ -77,7 +80,11 @@ describe('plans', () => {
     const found = (text: string) =>
       vscode.languages.getDiagnostics(document.uri).find(({ message }) => message.includes(text));
     const limit = 'own.zkplan.json has syncLimit=5';
-    for (const text of [limit, 'tickTimes is no key of ZooKeeper', 'Two voters survive no failure'])
+    for (const text of [
+      limit,
+      'tickTimes is not a ZooKeeper key',
+      'Two voters cannot survive a failure',
+    ])
       await until(text, () => !!found(text));
     const actions = await vscode.commands.executeCommand<vscode.CodeAction[]>(
       'vscode.executeCodeActionProvider',

@@ -119,7 +119,7 @@ describe('saving znodes', () => {
     const asked = await answering([undefined], () => document.save());
     assert.match(
       asked[0] ?? '',
-      /\/conflict was changed since you opened it: yours is version 0, now it is 1/,
+      /\/conflict has changed since you opened it: you have version 0, and the current version is 1/,
     );
     assert.equal(document.isDirty, true);
     assert.equal(await serverText('/conflict'), 'them');
@@ -131,7 +131,7 @@ describe('saving znodes', () => {
     await type(document, 'mine');
     await zookeeper.kazoo.set('/length', 'a longer one');
     const asked = await answering(['Overwrite'], () => document.save());
-    assert.match(asked[0] ?? '', /yours is version 0, now it is 1/);
+    assert.match(asked[0] ?? '', /you have version 0, and the current version is 1/);
     assert.equal(await serverText('/length'), 'mine');
 
     await type(document, 'mine again');
@@ -165,7 +165,7 @@ describe('saving znodes', () => {
       await type(document, 'mine');
       await zookeeper.kazoo.set(path, theirs);
       const asked = await answering(['Overwrite'], () => document.save());
-      assert.match(asked[0] ?? '', /yours is version 0, now it is 1/);
+      assert.match(asked[0] ?? '', /you have version 0, and the current version is 1/);
       assert.equal(await serverText(path), 'mine');
     }
   });
@@ -218,7 +218,7 @@ describe('saving znodes', () => {
     await zookeeper.kazoo.delete('/reborn');
     await zookeeper.kazoo.create('/reborn', 'them');
     const asked = await answering([undefined], () => document.save());
-    assert.match(asked[0] ?? '', /deleted and created again/);
+    assert.match(asked[0] ?? '', /deleted and re-created/);
     assert.equal(await serverText('/reborn'), 'them');
   });
 
@@ -236,7 +236,7 @@ describe('saving znodes', () => {
     const remove = () => vscode.commands.executeCommand('zookeeperWorkbench.znode.delete', row);
     const [asked = ''] = await answering([undefined], remove);
     await fs.delete(file);
-    assert.match(asked, /In its hash ring, 33\.3 % of the keys would move without it/);
+    assert.match(asked, /Without it, 33\.3 % of the keys in its hash ring would move/);
   });
 
   it('creates a deleted znode again only when asked to', async () => {
@@ -258,14 +258,14 @@ describe('saving znodes', () => {
     await type(document, 'mine');
     await zookeeper.kazoo.delete('/deep/er/leaf');
     const [asked = ''] = await answering(['Create Again'], () => document.save());
-    assert.doesNotMatch(asked, /Also created again/);
+    assert.doesNotMatch(asked, /Also re-created/);
     assert.equal(await serverText('/deep/er/leaf'), 'mine');
     assert.equal(document.isDirty, false);
 
     await type(document, 'mine again');
     for (const path of ['/deep/er/leaf', '/deep/er', '/deep']) await zookeeper.kazoo.delete(path);
     const [next = ''] = await answering(['Create Again'], () => document.save());
-    assert.match(next, /Also created again, without data: \/deep, \/deep\/er$/);
+    assert.match(next, /Also re-created, without data: \/deep, \/deep\/er$/);
     assert.equal(await serverText('/deep/er/leaf'), 'mine again');
     assert.equal(await serverText('/deep/er'), '');
     assert.equal(document.isDirty, false);

@@ -149,8 +149,12 @@ describe('values', () => {
   });
 
   for (const [name, data, reason] of [
-    ['mixed', 'a\r\nb\nc', /^Read-only: it mixes line endings/],
-    ['wrong', 'plain', /^Read-only: the data does not match the setting .*: not zlib, or damaged$/],
+    ['mixed', 'a\r\nb\nc', /^Read-only: it has mixed line endings/],
+    [
+      'wrong',
+      'plain',
+      /^Read-only: the data does not match the .* setting: not zlib, or corrupted$/,
+    ],
     [
       'trailing',
       Buffer.concat([gzipSync('a'), Buffer.alloc(2)]),

@@ -80,8 +80,8 @@ describe('zkw sandbox --data', () => {
   it.each([
     [2, 'neither a zxid', zkwHere, ['--data', folder, '--at', 'noon']],
     [2, '--at needs --data', zkwHere, ['--at', '0x4c']],
-    [2, 'own content', zkwHere, ['--data', folder, '--sample']],
-    [1, 'the last is 0x4e1', zkw, ['--data', folder, '--at', '0xfff']],
+    [2, 'cannot be combined with --sample or --churn', zkwHere, ['--data', folder, '--sample']],
+    [1, 'the latest is 0x4e1', zkw, ['--data', folder, '--at', '0xfff']],
     [1, 'begins at 2026-', zkw, ['--data', folder, '--at', '2020-01-01']],
     [1, 'no snapshots and no logs', zkw, ['--data', import.meta.dirname]],
   ])('ends with %i and says "%s"', async (code, message, run, args) => {

@@ -85,7 +85,10 @@ it('shows from the folder of one server what that has', async () => {
     const recording = await open([server.dataDir]);
     await expectMoments(recording, server === old ? [before, after] : moments);
     // It was given a snapshot instead of what it had missed.
-    if (server === old) await expect(recording.at(between.zxid)).rejects.toThrow('is not certain');
+    if (server === old)
+      await expect(recording.at(between.zxid)).rejects.toThrow(
+        'cannot be determined with certainty',
+      );
   }
 });
 
@@ -107,7 +110,7 @@ it('names steps that bring an ensemble back from the folder of one server', asyn
   expect(found.map(({ server }) => server)).toEqual(['1', '2', '3']);
   expect(newestOf(found)?.path).toBe(newest.dataDir);
   const steps = recoverySteps(found);
-  expect(steps).toContain(`Copy \`version-2\` of \`${newest.dataDir}\``);
+  expect(steps).toContain(`Copy \`version-2\` from \`${newest.dataDir}\``);
   expect(steps).toContain('has no snapshots and no logs');
 
   // Production has its logs on a disk of their own.

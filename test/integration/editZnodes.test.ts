@@ -138,7 +138,7 @@ describe('creating', () => {
 
   test('missing parents are told before, made together, and undone together', async () => {
     const session = await open();
-    const type = { pick: 'Type a text' };
+    const type = { pick: 'Enter text' };
     const user = new ScriptedUser(
       ...[
         { type: '/x', refused: /two slashes/ },
@@ -186,7 +186,7 @@ describe('creating', () => {
     const typed = { type: 'x'.repeat(1_100_000), refused: /1\.05 MiB.*Nothing was sent/ };
     const user = new ScriptedUser(
       ...[{ type: 'large' }, { pick: 'Persistent' }, { pick: 'From a file…' }, { file }],
-      ...[{ pick: 'Type a text' }, typed, 'cancel' as const],
+      ...[{ pick: 'Enter text' }, typed, 'cancel' as const],
     );
     await expect(create(at(session, '/'), user)).rejects.toThrow('cancelled');
     expect(user.notices).toHaveLength(1);
@@ -211,7 +211,7 @@ describe('creating', () => {
     const eve = await open('eve:e');
     const user = new ScriptedUser({ type: 'x' }, { pick: 'Persistent' }, ...plain);
     const error = await errorOf(create(at(eve, '/bobs'), user));
-    expect(String(error)).toMatch(/permission CREATE on \/bobs.*digest:eve.*granted to digest:bob/);
+    expect(String(error)).toMatch(/CREATE permission on \/bobs.*digest:eve.*granted to digest:bob/);
     await bob.writer.delete(path('/bobs'), -1);
   });
 
@@ -282,7 +282,7 @@ describe('access lists', () => {
     const user = new ScriptedUser(...toRead, 'no');
     await expect(acl(at(session, '/lock'), user)).rejects.toThrow('cancelled');
     expect(user.asked.at(-1)).toMatch(
-      /Connection: Dev\nYou will lock yourself out.*\n.*no longer write to the znode/,
+      /Connection: Dev\nYou will lock yourself out.*\n.*no longer be able to write to the znode/,
     );
     const { acl: now, stat } = await session.client.getAcl(path('/lock'));
     expect([entries(now), stat.aversion]).toEqual([['world:anyone:cdrwa'], 0]);
@@ -356,7 +356,7 @@ describe('access lists', () => {
     );
     await acl(at(session, '/tree'), user);
     expect(user.asked.at(-1)).toMatch(
-      /Change the access list of 4 znodes\?.*\n.*\n5 znodes, 5 with another list\n1 cannot be changed: \/tree\/alices/,
+      /Change the access list of 4 znodes\?.*\n.*\n5 znodes, 5 with a different list\n1 cannot be changed: \/tree\/alices/,
     );
     expect(user.notices.at(-1)?.message).toBe('Access lists below /tree: 4 of 4 changed.');
     for (const name of ['', '/a', '/a/b', '/c']) {
@@ -423,7 +423,9 @@ describe('quotas', () => {
     );
     expect((await session.client.getQuota(path('/q')))?.limits).toEqual({ countHardLimit: 2 });
     const user = new ScriptedUser({ type: 'b' }, { pick: 'Persistent' }, ...plain);
-    await expect(create(at(session, '/q'), user)).rejects.toThrow(/quota on a parent is exhausted/);
+    await expect(create(at(session, '/q'), user)).rejects.toThrow(
+      /quota on a parent has been reached/,
+    );
     const nested = await quota('/q/a', {
       pick: '/q has a quota, and quotas cannot be nested. Change that quota instead.',
     });

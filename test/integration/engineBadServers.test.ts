@@ -33,7 +33,7 @@ describe('D13: what is not the protocol is an error with a reason', () => {
     ['SSH', 'SSH-2.0-OpenSSH_9.2\r\n', /SSH server/],
     ['TLS', Buffer.from('15030300020228', 'hex'), /speaks TLS/],
     ['a negative length', Buffer.from('ffffffff00000000', 'hex'), /message length -1/],
-    ['an oversized frame', Buffer.from('0800000000000000', 'hex'), /over the limit/],
+    ['an oversized frame', Buffer.from('0800000000000000', 'hex'), /exceeds the limit/],
     ['an empty frame', Buffer.from('00000000', 'hex'), /malformed record/],
     ['a truncated greeting', Buffer.from('0000000800000000000007d0', 'hex'), /malformed record/],
     [

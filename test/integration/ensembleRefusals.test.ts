@@ -11,7 +11,7 @@ afterEach(closeAll);
 
 describe('a server with as many connections as maxClientCnxns allows', () => {
   const MOST = 2;
-  const SAID = /it may have too many connections from this address already \(maxClientCnxns/;
+  const SAID = /it may already have too many connections from this address \(maxClientCnxns/;
   let server: ZkServer;
   beforeAll(async () => {
     server = await startStandalone({

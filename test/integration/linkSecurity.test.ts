@@ -130,7 +130,7 @@ describe('the connection wizard', () => {
     'connects by TLS with an authority of ours: %s',
     async (name, ...passphrase) => {
       const locked = passphrase.flatMap((one): Answer[] => [
-        { type: 'wrong', refused: /does not open/ },
+        { type: 'wrong', refused: /does not unlock/ },
         { type: one },
       ]);
       const answers = [type(secure()), { pick: 'TLS' }, file(name), CHECK, ...locked, ...ANONYMOUS];
@@ -156,9 +156,9 @@ describe('the connection wizard', () => {
   test('refuses the passphrase of another PKCS#12 file, and a file that is none', async () => {
     await wizard([
       ...[type(secure()), { pick: 'TLS with a client certificate' }, file('ca.crt'), CHECK],
-      { type: tls.file('jaas.conf'), refused: /jaas\.conf has no certificate/ },
+      { type: tls.file('jaas.conf'), refused: /jaas\.conf contains no readable certificate/ },
       file('client.p12'),
-      { type: 'wrong', refused: /does not open .*client\.p12/ },
+      { type: 'wrong', refused: /does not unlock .*client\.p12/ },
       type(PASSPHRASE),
       ...ANONYMOUS,
     ]);
@@ -186,9 +186,9 @@ describe('the connection wizard', () => {
       ...([type('bob'), type('wrong'), 'pickActive', { press: undefined }, 'back'] as Answer[]),
       ...([type('bob secret'), 'pickActive'] as Answer[]),
     ]);
-    const outcomes = user.asked.filter((text) => /trusted authority|refused/.test(text));
+    const outcomes = user.asked.filter((text) => /trusted authority|rejected/.test(text));
     expect(outcomes[0]).toMatch(/^The certificate of .* was not issued by a trusted authority/);
-    expect(outcomes[1]).toMatch(/refused the credentials/);
+    expect(outcomes[1]).toMatch(/rejected the credentials/);
     expect(works).toBe(true);
   });
 });

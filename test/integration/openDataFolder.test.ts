@@ -121,7 +121,7 @@ it('goes to just before what happened, back, and forward again', async () => {
     expect(refreshed).toEqual([id, id, id, id]);
     expect(shown.get(id)?.moment).toMatch(/0x4e1$/);
     // There is no such moment: the one that is shown stays.
-    await expect(folders.goToMoment(id)).rejects.toThrow('the last is 0x4e1');
+    await expect(folders.goToMoment(id)).rejects.toThrow('the latest is 0x4e1');
     expect((await client.getChildren(path('/'))).names).toContain('hist');
     user.finish();
   } finally {

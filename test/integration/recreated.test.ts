@@ -123,7 +123,7 @@ test('a save that creates again knows the next one from its own', async () => {
   if (!('stat' in first)) throw new Error(first.reason);
   const next = await saveZnode(address, () => bytes('mine 2'), baseOf(first.stat), own);
   expect(next.kind).toBe('cancelled');
-  expect(told.at(-1)).toMatch(/was deleted and created again since you opened it/);
+  expect(told.at(-1)).toMatch(/has been deleted and re-created since you opened it/);
 });
 
 test.each(['copy', 'move'] as const)('a %s says so', async (kind) => {

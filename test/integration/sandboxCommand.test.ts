@@ -46,6 +46,6 @@ describe('zkw sandbox', () => {
 
   it.each([['-5'], ['70000'], ['x']])('says that %s is no port', async (port) => {
     const run = sandboxCommand.run(['sandbox', `--port=${port}`]);
-    await expect(run).rejects.toThrow(`${port} is no port`);
+    await expect(run).rejects.toThrow(`${port} is not a port`);
   });
 });

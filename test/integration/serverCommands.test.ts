@@ -225,7 +225,7 @@ test('saves a snapshot from the AdminServer, or says what is missing', async () 
         signal: AbortSignal.timeout(60_000),
       });
     if (process.env['ZKW_ZOOKEEPER'] === '3.8') {
-      await expect(save('ip')).rejects.toThrow('3.9 and newer do');
+      await expect(save('ip')).rejects.toThrow('require ZooKeeper 3.9 or later');
       return;
     }
     await save('ip');

@@ -90,8 +90,8 @@ describe('zkw', () => {
 
   it.each([
     [['walk'], /takes a connect string and a path/],
-    [['walk', 'h:x', '/'], /no connect string/],
-    [['walk', 'h', 'a'], /no znode path/],
+    [['walk', 'h:x', '/'], /not a connect string/],
+    [['walk', 'h', 'a'], /not a znode path/],
     [['walk', 'h', '/', '--colour'], /colour/],
   ])('does not take %j', async (args, message) => {
     await expect(treeCommands.run(args)).rejects.toThrow(message);

@@ -53,7 +53,7 @@ describe('zkw check', () => {
     const before = await zxid();
     const { code, stdout, stderr } = await check();
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-    expect(stdout).toMatch(/^Different from the plan: 0 of \d+ points/);
+    expect(stdout).toMatch(/^Checks that differ from the plan: 0 of \d+\./);
     expect(await zxid()).toBe(before);
   });
 

@@ -63,7 +63,7 @@ describe('zkw plan --write', () => {
     );
     expect(await readFile(join(folder, 'zoo.cfg'), 'utf8')).toContain('\nsnapCount=100000\n');
     const missed = await zkw(['plan', other, '--write', join(root, 'missed')]);
-    expect(missed.stderr).toMatch(/connectionsPerAddress is 500, at most 60 wanted/);
+    expect(missed.stderr).toMatch(/connectionsPerAddress is 500; the goal is at most 60\./);
     const missing = await write('checked', '--check', '--targets', 'compose');
     expect([missing.code, missing.stdout.slice(0, 10)]).toEqual([1, 'new\tdocker']);
   });
@@ -75,7 +75,7 @@ describe('zkw plan --write', () => {
     const targets = 'zoo,compose,kubernetes,systemd,prometheus,grafana,pool,local';
     const { code, stdout, stderr } = await write('all', '--targets', targets, '--name', 'shop');
     expect(code).toBe(1);
-    expect(stderr).toMatch(/kubernetes\.yml was not written from a plan/);
+    expect(stderr).toMatch(/kubernetes\.yml was not generated from a plan/);
     expect(stdout).toContain('foreign\tkubernetes.yml\n');
     expect(stdout).toContain('new\tshop.service\n');
     expect(stdout).toContain('new\tpool/shop.twemproxy.yml\n');
@@ -95,11 +95,11 @@ describe('zkw plan --write', () => {
     const first = await grow();
     expect(first.code).toBe(0);
     expect(first.stderr.trim().split('\n')).toEqual([
-      expect.stringMatching(/docker-compose\.yml has 4 voters on the way to 5, .* again\.$/),
-      expect.stringMatching(/kubernetes\.yml has 4 voters on the way to 5, .* again\.$/),
+      expect.stringMatching(/docker-compose\.yml has 4 voters as a step toward 5, .* again\.$/),
+      expect.stringMatching(/kubernetes\.yml has 4 voters as a step toward 5, .* again\.$/),
     ]);
     const second = await grow();
-    expect(second.stderr.match(/goes from 4 to 5 voters: apply it only where/g)).toHaveLength(2);
+    expect(second.stderr.match(/goes from 4 to 5 voters: apply it only after/g)).toHaveLength(2);
     expect(await grow()).toMatchObject({
       stdout: 'unchanged\tdocker-compose.yml\nunchanged\tkubernetes.yml\n',
       stderr: '',
@@ -123,7 +123,7 @@ describe('zkw plan --write', () => {
     await symlink(join(root, 'outside'), join(root, 'linked/myid'));
     const { code, stderr } = await write('linked');
     expect(code).toBe(1);
-    expect(stderr).toMatch(/leads out of .* by a symbolic link; nothing was written/);
+    expect(stderr).toMatch(/points outside .* through a symbolic link; nothing was written/);
     expect(await readdir(join(root, 'outside'))).toEqual([]);
     expect(await readdir(join(root, 'linked'))).toEqual(['myid']);
   });
@@ -131,7 +131,7 @@ describe('zkw plan --write', () => {
   it.each([
     [['--targets', 'zoo,docker'], /--targets takes a list of zoo, dynamic/],
     [['--name', 'Not A Name'], /--name takes/],
-    [['--json'], /--write goes without/],
+    [['--json'], /--write cannot be combined with/],
   ])('refuses %j', async (args, message) => {
     const { code, stderr } = await write('refused', ...args);
     expect(code).toBe(2);

@@ -66,7 +66,7 @@ describe('zkw load', () => {
   it('ends at the limit of the log, however fast it goes', async () => {
     const found = await load('--writes', 'max', '--log-limit', '500kB', '--for', '1min');
     expect(found.code).toBe(1);
-    expect(found.stderr).toMatch(/ended at --log-limit 500kB/);
+    expect(found.stderr).toMatch(/stopped at --log-limit 500kB/);
     expect(seen(SET_DATA)).toBeLessThan(1000);
     await nothingLeft();
   });

@@ -255,7 +255,7 @@ describe('pools of configuration files', () => {
     expect(markdown.code).toBe(1);
     expect(markdown.stdout).toMatch(/^\*\*\d\d\.\d % of all keys move, .* needlessly\.\*\*\n/);
     expect(markdown.stdout).toContain('| b | 0.0 % |');
-    expect(markdown.stderr).toMatch(/% moves, more than 20\.0 %\n$/);
+    expect(markdown.stderr).toMatch(/% would move, more than the limit of 20\.0 %\n$/);
   });
 
   it('are named with their line when they have no ring, or when they are meant', async () => {
@@ -291,7 +291,7 @@ describe('zkw identify', () => {
     const few = await zkwWith(await seen(3), identify);
     expect(few.code).toBe(3);
     expect(few.stdout.trim().split('\n').length).toBeGreaterThan(1);
-    expect(few.stderr).toMatch(/where the key .* is would tell more\n$/);
+    expect(few.stderr).toMatch(/knowing the server of the key .* would narrow it down\n$/);
     const unknown = await zkwWith('a\tnobody\n', identify);
     expect(unknown.stderr).toBe('zkw: line 1: nobody is not one of the servers\n');
   });
@@ -339,20 +339,20 @@ describe('zkw presets', () => {
 /** `zkw.test.ts` has what becomes of an error. */
 describe('zkw refuses', () => {
   it.each([
-    [['place', ...hashring, '@none'], 1, /none: servers: Name at least one server/],
+    [['place', ...hashring, '@none'], 1, /none: servers: Specify at least one server/],
     [['place', ...hashring, '@twice'], 1, /twice: servers\[2\]: a:1 is listed twice/],
     [['place', ...hashring, '@zero'], 1, /zero: servers: .* weight 0/],
     [['place', ...hashring, '@negative'], 1, /negative: servers\[1\]\.weight: .* 0 or more/],
     [['place', ...hashring, '@misspelt'], 1, /misspelt: Server 1: .*"wieght"/],
-    [['place', ...hashring, '@broken'], 1, /broken is no JSON/],
+    [['place', ...hashring, '@broken'], 1, /broken is not valid JSON/],
     [['place', ...hashring, '@escape'], 1, /escape: servers\[1\] has a control character/],
     [['place', ...hashring, '@slots'], 1, /slots: Not a list of servers/],
     [['place', ...hashring, '@missing'], 1, /cannot read .*missing/],
     [['place', ...hashring, '@three', '--keys', '@missing'], 1, /cannot read .*missing/],
     [['place', '--preset', 'redis-cluster', '--assignment', '@three'], 1, /three: assignment: /],
-    [['balance', '--preset', 'redis-cluster'], 1, /name servers/],
+    [['balance', '--preset', 'redis-cluster'], 1, /specify servers/],
     [['place', '--servers', '@three'], 2, /--preset takes an id/],
-    [['place', '--preset', 'nope', '--servers', '@three'], 2, /no preset is called nope/],
+    [['place', '--preset', 'nope', '--servers', '@three'], 2, /no preset named nope/],
     [['place', '--preset', 'hashring-npm'], 2, /--servers takes a file/],
     [['place', ...hashring, '@three', '--set', 'colour=red'], 2, /has no option colour/],
     [['place', ...hashring, '@three', '--assignment', '@slots'], 2, /assignment/],
@@ -361,9 +361,9 @@ describe('zkw refuses', () => {
     [['place', ...hashring, '@three', '--to', '@ten'], 2, /only move takes --to/],
     [['place', ...hashring, '@three', '--timeout', '3'], 2, /--timeout/],
     [['place', ...hashring, '@three', '--limit', '5'], 2, /only move takes --to, --markdown/],
-    [['place', ...hashring, '@three', '--pool', 'x'], 2, /leave out --preset/],
+    [['place', ...hashring, '@three', '--pool', 'x'], 2, /cannot be combined with --preset/],
     [['move', '--pool', '@three', '--to', '@three', '--limit', 'x'], 2, /takes a percentage/],
-    [['place', '--preset', 'random', '--servers', '@three'], 2, /no owner/],
+    [['place', '--preset', 'random', '--servers', '@three'], 2, /no fixed owner/],
     [['move', ...hashring, '@three'], 2, /--to takes a file/],
     [['balance', ...hashring, '@three', '--explain', 'x'], 2, /only place takes --explain/],
     [['presets', 'all'], 2, /presets takes no arguments/],

@@ -65,7 +65,7 @@ describe('zkw plan', () => {
     const pool = { ...(document['pool'] as Json), serverAddresses: ['a:1', 'b:1'] };
     const missed = await zkwHere(['plan', stored('missed', { ...document, pool }), '--check']);
     expect(missed.code).toBe(1);
-    expect(missed.stderr).toMatch(/pool\.knownServers is 2, at least 15 wanted/);
+    expect(missed.stderr).toMatch(/pool\.knownServers is 2; the goal is at least 15\./);
   });
 
   it('a plan that cannot be ends with 1 and says what to change', async () => {

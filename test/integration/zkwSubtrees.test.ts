@@ -156,7 +156,7 @@ describe('zkw export, diff and import', () => {
       ...['import', source, address, '/', '--delete', '--apply', '--confirm', address],
     ]);
     expect([code, stdout]).toEqual([0, '+\t/x\n']);
-    expect(stderr).toContain('2 znodes below /ledgers stay as they are');
+    expect(stderr).toContain('2 znodes below /ledgers are left unchanged');
     expect(await client.exists(path('/ledgers/L1'))).toBeTruthy();
     const inside = await zkw(['import', source, `${address}/ledgers`, '/', '--delete']);
     expect(inside.stdout).toBe('');
@@ -225,7 +225,7 @@ describe('zkw export, diff and import', () => {
     const apply = ['import', source, address, '/', '--apply', '--confirm', address];
     const { code, stderr } = await zkw(apply);
     expect(code).toBe(1);
-    expect(stderr).toMatch(/ended by .*InvalidAcl; not done: 1\n$/);
+    expect(stderr).toMatch(/stopped by .*InvalidAcl; remaining: 1\n$/);
   });
 
   it('keeps the parents that a file leaves out', async () => {

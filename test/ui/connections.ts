@@ -161,7 +161,7 @@ export const connections = (scene: () => Scene) =>
       await quickInput.title('Connect to Trap (1/2)');
       await expect
         .poll(() => quickInput.message())
-        .toMatch(/^The saved credentials are for other hosts or TLS settings\./);
+        .toMatch(/^The saved credentials are for different hosts or TLS settings\./);
       await expect.poll(() => quickInput.value()).toBe('');
       await quickInput.cancel();
       expect(otherHost.requests.filter(({ type }) => type === AUTH)).toEqual([]);

@@ -143,7 +143,7 @@ export const editing = (scene: () => Scene) =>
       const told = await notifications.find('Deleted /del/config (4 znodes).');
       await told.getByRole('button', { name: 'Undo…' }).click();
       const losses = await Dialog.find(page);
-      expect(await losses.text()).toMatch(/Created again: 4 znodes/);
+      expect(await losses.text()).toMatch(/Re-created: 4 znodes/);
       await losses.press('Undo');
       await expect.poll(() => below('del')).toEqual(['config', 'leaf', 'other']);
       expect(await serverText('/del/config/b/c')).toBe('data of /del/config/b/c');

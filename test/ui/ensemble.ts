@@ -191,7 +191,7 @@ export const ensembles = (scene: () => Scene) =>
         await workbench.run('ZooKeeper: Compare Plan with Live Ensemble');
         await workbench.tab('comparison with Local').waitFor();
       });
-      const found = await workbench.notifications.find(/differs from the plan in \d+ points/);
+      const found = await workbench.notifications.find(/has \d+ differences from the plan/);
       // The third server refuses to tell its part of the load.
       expect(await found.innerText()).toMatch(/\d+ unknown\)\. Headroom: unknown: 1 of 3 servers/);
       await workbench.notifications.clear();
@@ -228,7 +228,7 @@ export const ensembles = (scene: () => Scene) =>
       });
       const shown = async (): Promise<string> =>
         readable((await view.description('Local', address)) ?? '');
-      await sampled(shown, 'not asked · observer');
+      await sampled(shown, 'not queried · observer');
       await workbench.contextMenu(view.row(address), 'Ask This Server Too');
       await expect.poll(shown).toMatch(/^unreachable/);
       await client.reconfigure({ leaving: '9' });

@@ -35,7 +35,10 @@ export const plans = (scene: () => Pick<Scene, 'workbench'>) =>
       await workbench.tab('queue.zkplan.json').waitFor();
       const plan = JSON.parse((await text('queue.zkplan.json')) ?? '') as object;
       expect(plan).toMatchObject({ version: 2, uses: { queue: { messagesPerSecond: 5_000 } } });
-      await workbench.webview().getByText('goals are met').waitFor();
+      await workbench
+        .webview()
+        .getByText(/All \d+ goals are met/)
+        .waitFor();
     });
 
     it('become config files by keyboard, and one undo takes all of it back', async () => {
@@ -112,7 +115,9 @@ export const plans = (scene: () => Pick<Scene, 'workbench'>) =>
       await quickInput.pick('Configuration zoo.cfg');
       await quickInput.title('(3/11)');
       await quickInput.cancel();
-      await workbench.notifications.find(/^zoo\.cfg\.dynamic of zoo\.cfg cannot be read beside it/);
+      await workbench.notifications.find(
+        /^zoo\.cfg\.dynamic cannot be read from the folder of zoo\.cfg/,
+      );
       await workbench.notifications.clear();
       await workbench.run('Terminal: Kill All Terminals');
     });

@@ -90,7 +90,7 @@ export const pictures = (scene: () => Pick<Scene, 'workbench' | 'kazoo'>) =>
       );
       await workbench.page.keyboard.press('Escape');
       await tip.waitFor({ state: 'hidden' });
-      const curve = page().getByRole('slider', { name: /^Response of the pool/ });
+      const curve = page().getByRole('slider', { name: /^Pool response time/ });
       await curve.focus();
       await workbench.page.keyboard.press('End');
       const readOff = () => curve.getAttribute('aria-valuetext');
@@ -212,12 +212,12 @@ export const pictures = (scene: () => Pick<Scene, 'workbench' | 'kazoo'>) =>
       await page().getByRole('button', { name: 'Compare with Plan…' }).click();
       await workbench.quickInput.title('Compare with Plan');
       await workbench.quickInput.pick(PLAN);
-      await page().getByText(`Bands of ${PLAN}`).waitFor();
+      await page().getByText(`Bands from ${PLAN}`).waitFor();
       const plan = join(workbench.workspace, PLAN);
       await writeFile(plan, '{');
       await page().getByText(`The plan ${PLAN} cannot be used`).waitFor();
       await writeFile(plan, sample);
-      await page().getByText(`Bands of ${PLAN}`).waitFor();
+      await page().getByText(`Bands from ${PLAN}`).waitFor();
     });
 
     it('exports what it has in memory', async () => {

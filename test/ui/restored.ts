@@ -116,7 +116,7 @@ export const restored = (scene: () => Scene) =>
       await workbench.page.locator('.editor-group-container.active .view-lines').click();
       await workbench.page.keyboard.press('Control+S');
       const question = await Dialog.find(workbench.page);
-      expect(await question.text()).toMatch(/yours is version 0, now it is 1/);
+      expect(await question.text()).toMatch(/you have version 0, and the current version is 1/);
       await question.press('Overwrite');
       await expect.poll(() => serverText('/cfg/unsaved')).toBe('mine');
     });

@@ -263,7 +263,7 @@ export const subtrees = (scene: () => Scene) =>
       await history.row('/config/payments/limits').click();
       await expect.poll(() => workbench.editorText()).toContain('daily=500');
 
-      await workbench.inlineAction(lost, 'Take Over…');
+      await workbench.inlineAction(lost, 'Restore from History…');
       const changes = workbench.pane('Changes');
       await changes.row('/limits').waitFor();
       await changes.titleAction('Apply Selected Changes');
@@ -276,7 +276,7 @@ export const subtrees = (scene: () => Scene) =>
       await changes.titleAction('Close Comparison');
       // The sandbox is still open, which is not what the history was asked for.
       await workbench.inlineAction(tree.row('Local'), 'Disconnect');
-      await workbench.inlineAction(lost, 'Take Over…');
+      await workbench.inlineAction(lost, 'Restore from History…');
       await workbench.notifications.find('Connect to Local first.');
     });
   });

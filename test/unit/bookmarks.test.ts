@@ -118,7 +118,7 @@ describe('going to a bookmark', () => {
     ['open', '/missing', false, '/missing does not currently exist on Prod.'],
     ['closed', '/there', true, undefined], // it is connected for that
     ['down', '/there', false, undefined], // connecting has told why
-    ['gone', '/there', false, 'This window has no connection gone.'],
+    ['gone', '/there', false, 'The connection gone is not available in this window.'],
   ])('%s %s: %s', async (connectionId, where, shows, told) => {
     const { ports, ui } = world([]);
     expect(await canShow({ connectionId, path: path(where) }, ports)).toBe(shows);

@@ -199,7 +199,7 @@ describe('connect', () => {
     await kept.secrets.save(PROD, secret);
     const { user, connector } = kept.script('cancel');
     await expect(connector.connect(kept.profile('prod'))).rejects.toThrow(Cancelled);
-    expect(user.asked[0]).toContain('saved credentials are for other hosts');
+    expect(user.asked[0]).toContain('saved credentials are for different hosts');
     expect(user.asked[0]).toContain('evil:2181');
     expect(kept.sessions.opened).toEqual([]);
     expect(await kept.secrets.load(PROD)).toEqual(secret);
@@ -289,7 +289,7 @@ describe('connect with TLS', () => {
 
   it('asks for the passphrase once and uses absolute paths', async () => {
     const first = world.script(
-      { type: 'x', refused: /does not open \/own\.key/ },
+      { type: 'x', refused: /does not unlock \/own\.key/ },
       { type: 'open' },
     );
     await first.connector.connect(world.profile('local'));
@@ -336,7 +336,7 @@ describe('connect with TLS', () => {
     await kept.secrets.save(mine, login);
     const { user, connector } = kept.script('cancel');
     await expect(connector.connect(kept.profile('prod'))).rejects.toThrow(Cancelled);
-    expect(user.asked[0]).toContain('saved credentials are for other hosts or TLS settings');
+    expect(user.asked[0]).toContain('saved credentials are for different hosts or TLS settings');
     expect(kept.sessions.opened).toEqual([]);
   });
 

@@ -43,7 +43,7 @@ describe('parsing the security of a link', () => {
     [{ tls: true }, '"tls" must be an object'],
     [{ tls: null }, '"tls" must be an object'],
     [{ tls: [] }, '"tls" must be an object'],
-    [{ tls: { caFile: 7 } }, '"tls.caFile" must be a string'],
+    [{ tls: { caFile: 7 } }, '"tls.caFile" must be a text'],
     [{ tls: { caFile: '' } }, '"tls.caFile" must be an absolute path'],
     [{ tls: { certFile: 'certs/own.pem' } }, '"tls.certFile" must be an absolute path'],
     [{ tls: { caFile: '${workspaceFolder}/ca.pem' } }, 'only in the settings of a workspace'],

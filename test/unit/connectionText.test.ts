@@ -27,7 +27,7 @@ describe('describeProblem', () => {
     ['dns-srv://zk.example.com/app', /look up the servers/],
     ['zk1:1/a,zk2:2/b', /different chroots, \/a and \/b/],
     ['zk1//app', /two slashes/],
-    ['zk1/a/../b', /whole path/],
+    ['zk1/a/../b', /full path/],
     ['zk1/a\u0001', /U\+0001 at position 3/],
   ])('says what is wrong with %j', (text, message) => {
     const parsed = parseConnectString(text);
@@ -47,7 +47,7 @@ describe('describeFailure', () => {
   it.each<[Exclude<ConnectFailure['kind'], 'otherName'>, RegExp]>([
     ['unknownHost', /^Cannot find the host “zk1”\. .*VPN.*tunnel.*addressMap/],
     ['refused', /^Nothing answers at zk1:2181\./],
-    ['silent', /^zk1:2181 does not answer\. .*VPN/],
+    ['silent', /^zk1:2181 is not responding\. .*VPN/],
     ['untrusted', /certificate of zk1:2181 was not issued by a trusted authority.*CA/],
     ['wantsCertificate', /requires a client certificate/],
     ['speaksTls', /seems to expect TLS/],

@@ -30,7 +30,7 @@ describe('what an editor says above a value', () => {
     [show('a'), undefined],
     [show(Uint8Array.of(0)), undefined],
     [show('a long text', {}, 3), undefined],
-    [show('a\r\nb\n'), /^Read-only: it mixes line endings/],
+    [show('a\r\nb\n'), /^Read-only: it has mixed line endings/],
     [show('a\rb'), /^Read-only: its lines end with carriage returns/],
     [
       show('a', { chain: ['gzip'] }),

@@ -68,12 +68,12 @@ describe('the znodes that a command means', () => {
 
   it('are none: what to do is said', async () => {
     const { subjects } = make({});
-    await expect(subjects.places([])).rejects.toThrow(/Open a znode, or select one/);
+    await expect(subjects.places([])).rejects.toThrow(/First open a znode or select one/);
     // A row that went away while its menu was open.
     const stale = make({ selected: [a] }).subjects;
     await expect(stale.places([undefined, undefined])).rejects.toThrow(/no longer exists/);
     // The row that shows more.
-    await expect(stale.places([[SELECTION, {}]])).rejects.toThrow(/Open a znode/);
+    await expect(stale.places([[SELECTION, {}]])).rejects.toThrow(/First open a znode/);
   });
 
   it('must be of an open connection where something is asked of the server', async () => {

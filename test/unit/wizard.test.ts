@@ -209,7 +209,7 @@ describe('the connection wizard', () => {
         { type: 'x'.repeat(81), refused: /longer than 80/ },
         { type: 'Stage' },
         DIGEST,
-        { type: '', refused: /Enter the user/ },
+        { type: '', refused: /Enter the username/ },
         { type: 'bob:x', refused: /colon/ },
         { type: 'bob' },
         { type: '', refused: /Enter the password/ },
@@ -340,7 +340,7 @@ describe('the final test', () => {
 
   it.each<[TestOutcome, RegExp]>([
     [{ kind: 'noAnswer', seconds: 10 }, /within 10 seconds/],
-    [{ kind: 'authFailed' }, /refused the credentials/],
+    [{ kind: 'authFailed' }, /rejected the credentials/],
     [{ kind: 'authFailed', cause: 'it needs a JAAS login' }, /JAAS login/],
     [{ kind: 'noChroot', chroot: '/app' }, /\/app does not exist/],
   ])('tells %o', async (outcome, text) => {

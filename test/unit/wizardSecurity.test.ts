@@ -61,9 +61,13 @@ describe('TLS in the wizard', () => {
   it('takes no key store without a key for a client certificate', async () => {
     files.contents.set('/tls/empty.jks', Buffer.from('feedfeed0000000200000000', 'hex'));
     const { result } = await run([
-      ...[{ type: 'zk1' }, MUTUAL, { type: '/tls/empty.jks', refused: /has no certificate/ }],
+      ...[
+        { type: 'zk1' },
+        MUTUAL,
+        { type: '/tls/empty.jks', refused: /contains no readable certificate/ },
+      ],
       ...[{ type: '~/ca.pem' }, CHECK],
-      ...[{ type: '/tls/empty.jks', refused: /no certificate with a key/ }],
+      ...[{ type: '/tls/empty.jks', refused: /no readable certificate with a key/ }],
       ...[{ type: '/tls/own.pem' }, 'accept', ...rest],
     ] as Answer[]);
     expect(result.answers.tls).toEqual({ caFile: '~/ca.pem', certFile: '/tls/own.pem' });
@@ -93,11 +97,11 @@ describe('TLS in the wizard', () => {
       { type: 'ca.pem', refused: /full path/ },
       { type: '${workspaceFolder}/ca.pem', refused: /Only workspace settings/ },
       { type: '/nowhere/ca.pem', refused: /\/nowhere\/ca\.pem does not exist or cannot be read/ },
-      { type: '/tls/own.key', refused: /\/tls\/own\.key has no certificate/ },
+      { type: '/tls/own.key', refused: /\/tls\/own\.key contains no readable certificate/ },
       'accept',
       CHECK,
       { type: '', refused: /full path/ },
-      { type: '/tls/readme', refused: /readme has no certificate with a key/ },
+      { type: '/tls/readme', refused: /readme contains no readable certificate with a key/ },
       { type: '/tls/own.crt' },
       { type: '', refused: /own\.crt has no private key/ },
       { type: '/tls/gone.key', refused: /gone\.key does not exist/ },
@@ -124,7 +128,7 @@ describe('TLS in the wizard', () => {
     const { tested, result } = await run([
       ...toPassphrase,
       { type: '', refused: /Enter the passphrase/ },
-      { type: 'wrong', refused: /does not open \/tls\/locked\.key/ },
+      { type: 'wrong', refused: /does not unlock \/tls\/locked\.key/ },
       { type: 'open sesame' },
       ...rest,
     ]);

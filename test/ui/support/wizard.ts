@@ -5,7 +5,7 @@ const QUESTIONS = {
   hosts: 'Server addresses',
   name: 'Name of the connection',
   auth: 'Choose how to sign in',
-  user: 'User for',
+  user: 'Username for',
   password: 'Password for',
   access: 'Allow changes on',
 } as const;

@@ -98,7 +98,7 @@ describe('planning', () => {
     [{ voters: 4 }, 'evenVoters', /Use 3 or 5/],
     [{ voters: 2 }, 'noFaultTolerance', /Use 3/],
     [{ voters: 1 }, 'noFaultTolerance', /Use 3/],
-    [{ minutesAYear: 0.01 }, 'availabilityOutOfReach', /nearest is \d/],
+    [{ minutesAYear: 0.01 }, 'availabilityOutOfReach', /closest is \d/],
   ])('says why %j cannot be done, and what can', (change, code, message) => {
     const problems = planLayout({ ...goal, ...change }, RATES);
     if (!isProblems(problems)) throw new Error('a layout was found');

@@ -157,7 +157,7 @@ describe('plan of an ensemble', () => {
     const reads = message({}, { readsPerSecond: 9_000_000, writesPerSecond: 10 });
     expect(reads).toMatch(/Cache in the clients/);
     expect(message({ sessionTimeoutMs: 4000 }, { sessions: 9_000_000 })).toMatch(
-      /Ask for longer sessions/,
+      /Use longer session timeouts/,
     );
   });
 
@@ -169,7 +169,7 @@ describe('plan of an ensemble', () => {
         ensemble: { burstSeconds },
       });
     const message = problemsOf(planFor(1))[0]?.message ?? '';
-    planned(planFor(Number(/Give everything (\d+) s/.exec(message)?.[1])));
+    planned(planFor(Number(/Allow (\d+) s for everything/.exec(message)?.[1])));
   });
 
   test.each<[string, object, object]>([
@@ -206,7 +206,7 @@ describe('plan of an ensemble', () => {
   test('the nearest layout is said with its units', () => {
     const two = { zones: 2, survivesZoneLoss: false, outageGoalMinutesPerYear: 1 };
     expect(problemsOf(withEnsemble(two))[0]?.message).toMatch(
-      /nearest is [\d +]+ voters by zone, with [\d.]+ minutes a year\./,
+      /closest is [\d +]+ voters by zone, with [\d.]+ minutes a year\./,
     );
   });
 
@@ -378,7 +378,7 @@ describe('report', () => {
       expect(text).toContain(name);
       expect(text).toContain(because);
     }
-    expect(text).toMatch(/utilization × slots .* Dividing by .* more than a server can do/);
+    expect(text).toMatch(/utilization × slots .* Dividing by .* more than a server can handle/);
     expect(text).toMatch(/not consistent hashing: .* moves 9\d(\.\d)? % of the keys\. On a ring/);
     expect(planText('T', planned(input))).not.toContain('not consistent hashing');
   });

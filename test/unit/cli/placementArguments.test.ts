@@ -30,10 +30,10 @@ describe('optionsOf', () => {
     ['hash', /option=value, not hash/],
     ['=x', /option=value, not =x/],
     ['colour=red', /made-up has no option colour; it has hash, points, sorted/],
-    ['points=many', /--set points takes a number, as 160/],
+    ['points=many', /--set points takes a number, such as 160/],
     ['points=', /takes a number/],
     ['points=1e3', /takes a number/],
-    ['sorted=yes', /--set sorted takes a boolean, as false/],
+    ['sorted=yes', /--set sorted takes a boolean, such as false/],
     ['__proto__=1', /no option __proto__/],
   ])('refuses %s', (text, message) => {
     expect(() => optionsOf(preset, [text])).toThrow(UsageError);
@@ -61,7 +61,7 @@ describe('parseServerList', () => {
     [['a:1'], /Server 1: not an object/],
     [[{ address: 'a:1' }, null], /Server 2: not an object/],
     [[{ weight: 1 }], /Server 1: no "address"/],
-    [[{ address: 1 }], /"address" must be a text/],
+    [[{ address: 1 }], /"address" must be a string/],
     [[{ address: 'a:1', weight: '2' }], /"weight" must be a number/],
     [[{ address: 'a:1', down: 1 }], /"down" must be true or false/],
     [[{ address: 'a:1', wieght: 2 }], /unknown field "wieght"/],
@@ -76,7 +76,7 @@ describe('the other arguments', () => {
   it('name a preset', () => {
     expect(presetOf({ preset: 'hashring-npm' }).id).toBe('hashring-npm');
     expect(() => presetOf({})).toThrow(UsageError);
-    expect(() => presetOf({ preset: 'nope' })).toThrow(/no preset is called nope/);
+    expect(() => presetOf({ preset: 'nope' })).toThrow(/no preset named nope/);
   });
 
   it('name an encoding of keys', () => {

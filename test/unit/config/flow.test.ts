@@ -73,7 +73,7 @@ describe('writing config files', () => {
       { type: 'a.example, b.example', refused: /3 names/ },
       { type: 'a.example, b.example, $(c)', refused: /3 names/ },
       { type: 'a.example, b.example, c.example' },
-      { type: 'Not A Name', refused: /lower-case/ },
+      { type: 'Not A Name', refused: /lowercase/ },
       { type: 'shop' },
       { pick: 'Write 6 files' },
     );
@@ -124,7 +124,7 @@ describe('writing config files', () => {
     const mine = `${folder.files.get('conf/zoo.cfg') ?? ''}# typed meanwhile\n`;
     folder.showChanges = () => Promise.resolve(void folder.files.set('conf/zoo.cfg', mine));
     const { outcome } = await run(folder, other, ...AGAIN, { pick: 'Write 1 file' });
-    expect(String(outcome)).toMatch(/changed while the changes were shown/);
+    expect(String(outcome)).toMatch(/changed while you were reviewing the changes/);
     expect(folder.files.get('conf/zoo.cfg')).toBe(mine);
   });
 
@@ -173,15 +173,15 @@ describe('writing config files', () => {
     const first = await run(folder, five, ...both, { pick: 'Write 2 files' });
     expect(first.notice).toBe(
       '2 files written to conf. conf/zoo.cfg has groups or weights: its server list is left unchanged. ' +
-        'conf/kubernetes.yml has 4 voters on the way to 5, since two at once could elect two leaders: ' +
-        'apply it, wait until all are in sync, then write the files again.',
+        'conf/kubernetes.yml has 4 voters as a step toward 5, since changing two at once could elect two leaders: ' +
+        'apply it, wait until all servers are in sync, then write the files again.',
     );
     const second = await run(folder, five, ...both, { pick: 'Write 1 file' });
     expect(second.notice).toMatch(
-      /^1 file written into conf\. conf\/zoo\.cfg has groups.* as it is\. conf\/kubernetes\.yml goes from 4 to 5 voters: apply it only where the file with 4 was applied/,
+      /^1 file written to conf\. conf\/zoo\.cfg has groups.* left unchanged\. conf\/kubernetes\.yml goes from 4 to 5 voters: apply it only after the file with 4 has been applied/,
     );
     const third = await run(folder, five, ...both);
-    expect(third.notice).toMatch(/^Nothing to write: .* as it is\.$/);
+    expect(third.notice).toMatch(/^Nothing to write: .* left unchanged\.$/);
   });
 
   it("writes nothing where a list can't be read, and says which line", async () => {
@@ -265,7 +265,9 @@ describe('writing config files', () => {
     const [, ...notes] = user.notices.map(({ message }) => message);
     expect(notes).toHaveLength(2);
     for (const note of notes) {
-      expect(note.slice(0, 120)).toMatch(/^Stop the one server that has the data before/);
+      expect(note.slice(0, 120)).toMatch(
+        /^Before applying .*, stop the one server that has the data/,
+      );
     }
   });
 
@@ -274,7 +276,7 @@ describe('writing config files', () => {
     const { notice } = await run(new MemoryFolder(), facts, chosen, 'accept', ...FIRST, {
       pick: 'Write 2 files',
     });
-    expect(notice).toMatch(/need the metrics provider: choose Metrics as well/);
+    expect(notice).toMatch(/need the metrics provider\. Also choose Metrics/);
     expect(notice).toMatch(/has no pool for a program/);
   });
   it('proposes ClickHouse Keeper where ClickHouse is alone', () => {

@@ -62,7 +62,7 @@ describe('reasons beside values that miss a goal', () => {
   it('says how many requests in process would do', () => {
     const [fine, short] = reasons('zoo.cfg', 'globalOutstandingLimit=');
     expect(fine).not.toContain('at least');
-    expect(short).toMatch(/needs at least \d+: clients will be slowed down/);
+    expect(short).toMatch(/needs at least \d+: clients will be throttled/);
   });
 
   it.each([

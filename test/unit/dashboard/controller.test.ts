@@ -79,7 +79,7 @@ describe('a dashboard', () => {
     ]);
     expect(now.servers[1]?.percentiles.slice(3, 6)).toEqual(['2 ms', '11 ms', '48 ms']);
     expect(now.markers.map(({ text }) => text)).toEqual([
-      'zk3.example.com:2181 leads instead of zk1.example.com:2181',
+      'zk3.example.com:2181 replaced zk1.example.com:2181 as leader',
       'zk1.example.com:2181 is not responding',
     ]);
   });
@@ -116,7 +116,7 @@ describe('a dashboard', () => {
     const { controller, last } = opened();
     const plan = { uri: 'file:///a.zkplan.json', file: 'a.zkplan.json', bands: [] };
     controller.attach(plan);
-    expect(last()).toMatchObject({ plan: 'Bands of a.zkplan.json' });
+    expect(last()).toMatchObject({ plan: 'Bands from a.zkplan.json' });
     controller.attach({ ...plan, problem: 'voters has to be 1 or more' });
     expect(last()).toMatchObject({
       plan: 'The plan a.zkplan.json cannot be used: voters has to be 1 or more',
@@ -135,7 +135,7 @@ describe('a dashboard', () => {
       hold: () => ({ dispose() {} }),
     });
     expect(last().now.message).toBe(
-      `zk1:2181 does not report rates or latencies: mntr is not in the whitelist of the server. In its zoo.cfg: ${remedy.line}`,
+      `zk1:2181 does not report rates or latencies: mntr is not in the server's whitelist. In its zoo.cfg: ${remedy.line}`,
     );
   });
 

@@ -301,7 +301,7 @@ test('CSV has a line for each moment and server, empty where nothing is known', 
   const width = CHARTS.length + 4;
   for (const line of lines) expect(line.split(',')).toHaveLength(width);
   expect(lines[1]).toMatch(/^2026-11-25T12:00:05\.000Z,zk1\.example\.com:2181,leader,,,,/);
-  expect(lines[8]).toMatch(/Z,all,reads incomplete,zk1 does not answer,\d/);
+  expect(lines[8]).toMatch(/Z,all,reads incomplete,zk1 is not responding,\d/);
   expect(lines[9]).toMatch(/Z,zk1\.example\.com:2181,unreachable,,+$/);
 });
 

@@ -154,7 +154,7 @@ describe('renaming, moving, copying', () => {
       { type: '/app/b/x', refused: /below itself/ },
       { type: '/', refused: /Enter a name/ },
       { type: '/zookeeper/x', refused: /belongs to ZooKeeper/ },
-      { type: 'x', refused: /starts with/ },
+      { type: 'x', refused: /must start with/ },
       { type: '/x/../y', refused: /does not allow/ },
       { type: '/x\u0001', refused: /control characters/ },
     ];
@@ -174,7 +174,7 @@ describe('renaming, moving, copying', () => {
       'accept',
     ).catch(() => undefined);
     expect(user.prefilled).toEqual(['leaf', 'app']);
-    expect(user.asked.join('\n')).toMatch(/\/app already exists.*other data: 1 znode/);
+    expect(user.asked.join('\n')).toMatch(/\/app already exists.*different data: 1 znode/);
     const leaving = run('rename', '/leaf', { type: 'app' }, { press: undefined });
     await expect(leaving).rejects.toBeInstanceOf(Cancelled);
     expect(client.text('/app')).toBe('data of /app');

@@ -165,7 +165,7 @@ describe('deleting from the tree', () => {
 
   it('refuses on a read-only connection, and on two connections at once', async () => {
     const two = [...places('/leaf'), { connectionId: 'prod', path: path('/leaf') }];
-    await expect(deleteZnodes(two, as())).rejects.toThrow(/one connection only/);
+    await expect(deleteZnodes(two, as())).rejects.toThrow(/only one connection/);
     isWritable = false;
     await expect(deleteZnodes(places('/leaf'), as())).rejects.toThrow(/Dev is read-only/);
     expect(client.requests).toEqual([]);
@@ -222,7 +222,7 @@ describe('deleting from the tree', () => {
     expect(user.notices[0]?.message).toMatch(/Nothing to undo/);
     await chooseAndRestore(as({ pick: 'Deleted /app' }, 'yes'));
     user.finish();
-    expect(user.asked.at(-1)).toMatch(/Created again: 4 znodes/);
+    expect(user.asked.at(-1)).toMatch(/Re-created: 4 znodes/);
     expect(user.asked.at(-1)).toMatch(/equence counters restart at 0: 2 znodes/);
     expect(user.asked.at(-1)).toMatch(/Versions, timestamps and transaction ids are new/);
     expect(client.paths()).toEqual(['/', '/app', '/app/a', '/app/b', '/app/b/c', '/leaf']);
@@ -266,9 +266,9 @@ describe('deleting from the tree', () => {
     [
       'on other servers',
       'prod:2181/app',
-      /done on other servers.*Done on: prod:2181\/app.*dev:2181/s,
+      /done on different servers.*Done on: prod:2181\/app.*dev:2181/s,
     ],
-    ['below another chroot', 'dev:2181/x', /done on other servers.*dev:2181\/x.*dev:2181$/ms],
+    ['below another chroot', 'dev:2181/x', /done on different servers.*dev:2181\/x.*dev:2181$/ms],
     ['by an earlier version', undefined, /not known which servers.*now connects to: dev:2181/s],
   ])('undoes what was done %s only after asking by their names', async (_, then, question) => {
     connectString = then;
@@ -288,7 +288,9 @@ describe('deleting from the tree', () => {
     await client.create(path('/leaf'), Buffer.from('theirs'));
     await undoLastChange(all);
     expect(user.notices[1]).toMatchObject({ severity: 'warning' });
-    expect(user.notices[1]?.message).toMatch(/Nothing was undone.*\/leaf was changed after you/);
+    expect(user.notices[1]?.message).toMatch(
+      /Nothing was undone.*\/leaf was modified after your change/,
+    );
     const argument = { connectionId: 'dev', path: '/leaf' };
     expect(user.notices[1]?.actions).toMatchObject([{ label: 'Restore Anyway', argument }]);
     expect(compared).toMatchObject([{ path: '/leaf', data: Buffer.from('data of /leaf') }]);

@@ -21,7 +21,7 @@ describe('questions before a change', () => {
     const refuse = (refusal: 'readOnlyConnection' | 'readOnlyServer' | undefined) => () =>
       requireWritable({ refusal }, { name: 'Prod' });
     expect(refuse('readOnlyConnection')).toThrow(/Prod is read-only. Edit the connection/);
-    expect(refuse('readOnlyServer')).toThrow(/lost its ensemble/);
+    expect(refuse('readOnlyServer')).toThrow(/lost contact with its ensemble/);
     expect(refuse(undefined)).not.toThrow();
   });
 });

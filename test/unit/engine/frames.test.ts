@@ -50,7 +50,7 @@ test('a message within one chunk is not copied', () => {
 describe('what cannot be a message', () => {
   test.each([
     ['a negative length', Buffer.from('ffffffff', 'hex'), /length -1/],
-    ['a length over the limit', Buffer.from('00001001', 'hex'), /4097 bytes is over the limit/],
+    ['a length over the limit', Buffer.from('00001001', 'hex'), /4097 bytes exceeds the limit/],
     ['HTTP', Buffer.from('HTTP/1.0 400 Bad'), /HTTP server/],
     ['a web page', Buffer.from('<html><body>'), /HTTP server/],
     ['SSH', Buffer.from('SSH-2.0-x'), /SSH server/],

@@ -58,7 +58,9 @@ describe('hostile registrations', () => {
     expect(reasonOf('kafka', '1', new Uint8Array([0xc0]))).toBe('its data is not text');
     expect(reasonOf('kafka', '1', new Uint8Array([0x1f, 0x8b, 8]))).toBe('its data is compressed');
     expect(reasonOf('kafka', '1', '['.repeat(33))).toMatch(/nested deeper than 32 levels/);
-    expect(reasonOf('kafka', '1', ' '.repeat((1 << 20) + 1))).toMatch(/1048577 bytes .* too many/);
+    expect(reasonOf('kafka', '1', ' '.repeat((1 << 20) + 1))).toMatch(
+      /1048577 bytes\) is too large/,
+    );
   });
 
   it('never read what a prototype has', () => {

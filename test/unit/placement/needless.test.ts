@@ -14,7 +14,7 @@ describe('what moves needlessly', () => {
 
   it('is little with a ring that grows along in Envoy', () => {
     const { needless } = of('envoy-ring-hash', list, list.slice(1));
-    expect(needless?.cure).toContain('minimum_ring_size along with it, to 683');
+    expect(needless?.cure).toContain('minimum_ring_size to 683 at the same time');
     expect(needless?.share).toBeGreaterThan(0.03);
   });
 

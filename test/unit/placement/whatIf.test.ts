@@ -156,7 +156,7 @@ describe('strategies', () => {
 
   it('say why one cannot be used, and leave out servers that are down', () => {
     const odd = SERVERS.map((server) => ({ ...server, weight: 1.5 }));
-    expect(named(compare(odd), 'twemproxy-ketama').problem).toMatch(/whole weights/);
+    expect(named(compare(odd), 'twemproxy-ketama').problem).toMatch(/whole-number weights/);
     const down = SERVERS.map((server, i) => ({ ...server, down: i > 1 }));
     expect(named(compare(down), 'jump').joinMoves).toBeCloseTo(1 / 3, 9);
   });

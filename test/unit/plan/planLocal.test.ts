@@ -234,7 +234,7 @@ describe('starting a local ensemble', () => {
     for (const other of [standing('leader'), { ...standing('leader'), conf: elsewhere }]) {
       const ask = (port: number) => Promise.resolve(port === 21_812 ? other : undefined);
       const { outcome, started } = run([{ pick: 'Servers in /w/local' }], { ask });
-      await expect(outcome).rejects.toThrow(/^Port 21812 is taken by another ZooKeeper/);
+      await expect(outcome).rejects.toThrow(/^Port 21812 is in use by another ZooKeeper/);
       expect(started).toEqual([]);
     }
   });
@@ -248,7 +248,7 @@ describe('starting a local ensemble', () => {
         ask: () => Promise.resolve(standing('standalone')),
       });
     expect(await again([2181]).outcome).toBe('127.0.0.1:2181');
-    await expect(again([]).outcome).rejects.toThrow(/^Port 2181 is taken/);
+    await expect(again([]).outcome).rejects.toThrow(/^Port 2181 is in use/);
   });
 
   it('says what in a file it refuses', async () => {
@@ -264,7 +264,7 @@ describe('starting a local ensemble', () => {
       check: () => Promise.resolve({ problem: 'services.a.ports', clientPorts: [2181], held: [] }),
     });
     await expect(containers.outcome).rejects.toThrow(
-      '/w/docker-compose.yml is not started: services.a.ports may reach beyond',
+      '/w/docker-compose.yml was not started: services.a.ports may reach beyond',
     );
   });
 
@@ -300,9 +300,9 @@ describe('starting a local ensemble', () => {
       run: ({ title }: LocalProcess) => (title.endsWith('2') ? Promise.resolve(code) : never),
     });
     const one = run([{ pick: 'Servers in /w/local' }], endsAt(1));
-    await expect(one.outcome).rejects.toThrow(/^ZooKeeper 2 ended with code 1 before/);
+    await expect(one.outcome).rejects.toThrow(/^ZooKeeper 2 exited with code 1 before/);
     const other = run([{ pick: 'Servers in /w/local' }], endsAt(undefined));
-    await expect(other.outcome).rejects.toThrow(/^ZooKeeper 2 was ended before/);
+    await expect(other.outcome).rejects.toThrow(/^ZooKeeper 2 was stopped before/);
   });
 
   it('starts the others when a majority with the data leads, also when nobody waits', async () => {

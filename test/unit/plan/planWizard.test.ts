@@ -106,7 +106,7 @@ describe('the wizard of plans', () => {
       ...cache.slice(0, 2),
       { type: '1.5', refused: /^Enter a whole number\.$/ },
       'accept',
-      { type: '1000', refused: /^Give a unit, such as 1000 kB\.$/ },
+      { type: '1000', refused: /^Include a unit, such as 1000 kB\.$/ },
       ...cache.slice(3, -1),
       { type: 'two', refused: /^Enter a whole number, 1 to 7\.$/ },
       'accept',
@@ -148,7 +148,7 @@ describe('the wizard of plans', () => {
     const { document, user } = await runPlan({ use: 'own', answers });
     const review = user.offered.find((items) => items[0]?.label === 'Create the plan');
     expect(review?.[0]?.detail).toMatch(/^1 of \d+ goals are missed:$/);
-    expect(review?.[1]?.description).toMatch(/ MiB, at most 1 MiB wanted$/);
+    expect(review?.[1]?.description).toMatch(/ MiB, goal: at most 1 MiB$/);
     expect(document).toMatchObject({ ensemble: { maxBufferBytes: 2 ** 22 } });
   });
 

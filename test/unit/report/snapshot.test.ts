@@ -71,7 +71,7 @@ test('formats shares, years and prices as people say them', () => {
   expect(text('ensemble.leaderServes')).toBe('yes');
   expect(figureText('ensemble.outage', 3 * 3600, 's')).toBe('3 h');
   expect(figureText('ensemble.writeLatency', 3 * 3600, 's')).toBe('10,800 s');
-  expect(figureText('ensemble.outage', null, 's')).toBe('without end');
+  expect(figureText('ensemble.outage', null, 's')).toBe('infinite');
   expect(advice[0]?.price).toBe('saves 330 USD a month');
 });
 
@@ -95,7 +95,7 @@ test('lists missed goals with the advice', () => {
   expect(missed).toEqual([
     {
       label: 'Mean write time',
-      text: expect.stringMatching(/^[\d.]+ ms, at most 1 ms wanted\. Use a faster/) as string,
+      text: expect.stringMatching(/^[\d.]+ ms, goal: at most 1 ms\. Use a faster/) as string,
       where: 'ensemble.writeGoalMs',
     },
   ]);

@@ -33,8 +33,10 @@ it('knows a ring by where its keys are, asks where several fit, and says when no
   const asked = new ScriptedUser({ pick: 'twemproxy ketama' });
   const chosen = await identifyRing(seen('twemproxy-ketama', 5), SERVERS, asked);
   expect(chosen.preset.id).toBe('twemproxy-ketama');
-  expect(asked.asked.at(-1)).toMatch(/Several fit\. Where the key .* is would tell more/);
+  expect(asked.asked.at(-1)).toMatch(
+    /Several programs match\. Knowing which server has the key .* would narrow it down/,
+  );
   const down = SERVERS.map((server) => ({ ...server, down: true }));
   await expect(identifyRing('k\ta', down, user)).rejects.toThrow('No known program');
-  await expect(identifyRing('x\tz', SERVERS, user)).rejects.toThrow(/^Line 1 has to be/);
+  await expect(identifyRing('x\tz', SERVERS, user)).rejects.toThrow(/^Line 1 must contain/);
 });

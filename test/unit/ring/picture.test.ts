@@ -105,7 +105,7 @@ describe('its answer', () => {
     const { label } = parts.fullest?.server ?? { label: '?' };
     expect(sentence(snapshot, parts)).toMatch(/ has 1\.\d\d× its fair share of the hash space: /);
     expect(sentence(snapshot, parts)).toContain(label);
-    expect(reasonOf(snapshot, parts, undefined)).toMatch(/^Virtual nodes are placed by chance/);
+    expect(reasonOf(snapshot, parts, undefined)).toMatch(/^Virtual nodes are placed randomly/);
   });
 
   it('names the hash that gives one server everything', () => {
@@ -120,7 +120,7 @@ describe('its answer', () => {
     const few = keysOf(snapshot, 'k{1..20}');
     const parts = partsOf(snapshot, few);
     expect(sentence(snapshot, parts)).toContain('its fair share of 20 keys: very uneven');
-    expect(reasonOf(snapshot, parts, few)).toMatch(/chance decides/);
+    expect(reasonOf(snapshot, parts, few)).toMatch(/it comes down to chance/);
     const popular = keysOf(snapshot, 'k{1..5000}', 1.5);
     expect(reasonOf(snapshot, partsOf(snapshot, popular), popular)).toMatch(/requested more often/);
   });
@@ -129,10 +129,12 @@ describe('its answer', () => {
     const whatIf = { removed: [second], added: [] };
     const ketama = snapshotFor({ whatIf });
     const moved = sentence(ketama, partsOf(ketama, undefined));
-    expect(moved).toMatch(/^\d+\.\d % of the hash space moves · none needlessly · fullest then: /);
+    expect(moved).toMatch(
+      /^\d+\.\d % of the hash space moves · none unnecessarily · most loaded afterward: /,
+    );
     const haproxy = snapshotFor({ whatIf, preset: 'haproxy-consistent' });
     const parts = partsOf(haproxy, undefined);
-    expect(sentence(haproxy, parts)).toMatch(/ · \d+\.\d % needlessly · /);
-    expect(reasonOf(haproxy, parts, undefined)).toContain('Write the ids');
+    expect(sentence(haproxy, parts)).toMatch(/ · \d+\.\d % unnecessarily · /);
+    expect(reasonOf(haproxy, parts, undefined)).toContain('Specify the ids');
   });
 });

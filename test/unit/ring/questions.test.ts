@@ -54,7 +54,7 @@ describe('the servers of a new ring', () => {
       'are below a znode',
       [
         { pick: 'Children of a Znode' },
-        { type: '/a/', refused: /does not end with/ },
+        { type: '/a/', refused: /must not end with/ },
         { type: '/a' },
       ],
       { connection: 'local', path: '/a' },

@@ -12,7 +12,8 @@ const TIMES = effort(10, 3_400);
 const SEED = Number(process.env['ZKW_SEED'] ?? 1);
 
 /** What a damaged file may lead to besides the right tree or a word about the damage. */
-const REFUSAL = /is not certain|is not there yet|has no snapshots|No snapshot/;
+const REFUSAL =
+  /cannot be determined with certainty|does not exist yet|has no snapshots|No snapshot/;
 
 it.each(DATA_FOLDERS)(
   'never shows a wrong tree of the damaged %s without a word',

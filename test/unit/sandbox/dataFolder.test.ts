@@ -39,7 +39,8 @@ describe.each(DATA_FOLDERS)('the folder %s', (name) => {
       const recording = await Recording.open([purged], new Findings(() => {}));
       for (const { zxid, nodes } of moments) {
         const found = recording.at(zxid).then(({ recorded }) => znodesOf(recorded.tree));
-        if (zxid < oldest) await expect(found).rejects.toThrow('is not certain');
+        if (zxid < oldest)
+          await expect(found).rejects.toThrow('cannot be determined with certainty');
         else expect(await found).toEqual(nodes);
       }
       for await (const { entry } of history(recording)) expect(entry.zxid).toBeGreaterThan(oldest);

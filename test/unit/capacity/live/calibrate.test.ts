@@ -256,7 +256,7 @@ describe('calibrate', () => {
     expect(quiet.chosen.map(({ field }) => field)).not.toContain('ownLoad.sessions');
     const writes = items.find(({ label }) => label.startsWith('ownLoad.writes'));
     expect(writes?.icon).toBe('warning');
-    expect(writes?.detail).toMatch(/^Not trusted: 0 writes in 30 s: .*zxid/);
+    expect(writes?.detail).toMatch(/^Unreliable: 0 writes in 30 s: .*zxid/);
   });
 
   it('says the main residual in the width of a question', () => {

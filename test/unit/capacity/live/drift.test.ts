@@ -156,7 +156,7 @@ describe('drift', () => {
   it('is told in lines that half an editor shows, with what differs first', () => {
     const lines = driftText(drift({ writes: 600, silent: 1 })).split('\n');
     expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(68);
-    expect(lines[0]).toMatch(/^Different from the plan: 1 of 22 points\. Unknown: \d+\.$/);
+    expect(lines[0]).toMatch(/^Checks that differ from the plan: 1 of 22\. Unknown: \d+\.$/);
     const config = lines.findIndex((line) => line.startsWith('  unknown  syncLimit'));
     expect(lines[config + 1]).toMatch(/^ {11}\S/);
     const load = lines.indexOf('Load');
@@ -301,10 +301,10 @@ describe('headroom', () => {
     const summary = (found: Drift) => driftSummary('Local', found);
     const refused = { reads: undefined, silent: 3, writeMs: undefined, fsyncMs: undefined };
     expect(summary(drift({ ...refused, voters: 3 }))).toMatch(
-      /^Local does not differ from the plan as far as its servers tell \(\d+ unknown\)\. Headroom: unknown: no server reports its reads\.$/,
+      /^Local matches the plan, based on what its servers report \(\d+ unknown\)\. Headroom: unknown: no server reports its reads\.$/,
     );
     expect(summary(drift({ writes: 900 }))).toMatch(
-      /^Local differs from the plan in one point \(10 unknown\)\. Headroom: \d/,
+      /^Local has 1 difference from the plan \(10 unknown\)\. Headroom: \d/,
     );
   });
 
