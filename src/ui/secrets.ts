@@ -1,8 +1,7 @@
 import type * as vscode from 'vscode';
 import { gatewayOf } from '../domain/addressMap';
 import type { ConnectionProfile } from '../domain/connection';
-import { formatHost, parseConnectString, type ConnectString } from '../zk/connectString';
-import { mapped } from '../zk/engine/dial';
+import { formatHost, parseConnectString, type ConnectString, mapped } from '../zk/connectString';
 
 export interface Login {
   readonly user: string;

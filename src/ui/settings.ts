@@ -1,22 +1,20 @@
 import * as vscode from 'vscode';
-import { DEFAULT_ADMIN_PORT } from '../zk/adminServer';
-import { DEFAULT_STEPS_PER_SECOND } from '../zk/edit/pacer';
 import { parseRules, type DecodeRule } from '../domain/values/rules';
 import { PREFIX, Settings } from './contributions';
 
 /** How many children a page of the tree shows. */
 export function pageSize(): number {
-  return read(Settings.pageSize, 200);
+  return read(Settings.pageSize);
 }
 
 /** Where the AdminServer of each server listens. */
 export function adminPort(): number {
-  return read(Settings.adminPort, DEFAULT_ADMIN_PORT);
+  return read(Settings.adminPort);
 }
 
 /** How often the servers of an ensemble are asked while somebody looks, in milliseconds. */
 export function ensembleIntervalMs(): number {
-  const seconds = read(Settings.ensembleInterval, 5);
+  const seconds = read(Settings.ensembleInterval);
   return 1000 * Math.min(3600, Math.max(2, seconds));
 }
 
@@ -29,15 +27,15 @@ export function onDidChangeEnsembleInterval(listener: () => void): vscode.Dispos
 /** Time limits of new connections, in milliseconds. */
 export function timing(): { sessionTimeoutMs: number; requestTimeoutMs: number } {
   return {
-    sessionTimeoutMs: read(Settings.sessionTimeout, 30_000),
-    requestTimeoutMs: read(Settings.requestTimeout, 10_000),
+    sessionTimeoutMs: read(Settings.sessionTimeout),
+    requestTimeoutMs: read(Settings.requestTimeout),
   };
 }
 
 /** The cap of bulk work in steps a second; undefined when the user has lifted it. */
 export function stepsPerSecond(): number | undefined {
   const value = vscode.workspace.getConfiguration(PREFIX).get<unknown>(Settings.editRate);
-  return value === 0 ? undefined : read(Settings.editRate, DEFAULT_STEPS_PER_SECOND);
+  return value === 0 ? undefined : read(Settings.editRate);
 }
 
 const readDecoders = () =>
@@ -65,8 +63,11 @@ export async function addDecodeRule(rule: DecodeRule): Promise<void> {
   await settings.update(Settings.decoders, rules, !isOfWorkspace);
 }
 
-/** A number from the settings; VS Code doesn't enforce the schema, so nonsense falls back. */
-function read(name: string, fallback: number): number {
-  const value = vscode.workspace.getConfiguration(PREFIX).get<unknown>(name);
-  return typeof value === 'number' && value > 0 ? value : fallback;
+/** A number from the settings. VS Code doesn't enforce the schema, so nonsense means the default. */
+function read(name: string): number {
+  const settings = vscode.workspace.getConfiguration(PREFIX);
+  const value = settings.get<unknown>(name);
+  return Number(
+    typeof value === 'number' && value > 0 ? value : settings.inspect(name)?.defaultValue,
+  );
 }

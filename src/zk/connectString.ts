@@ -1,3 +1,4 @@
+import type { AddressMap } from '../domain/addressMap';
 import { problemOfPath, type PathProblem } from '../domain/znode/path';
 
 export const DEFAULT_PORT = 2181;
@@ -117,4 +118,12 @@ export function isLoopback({ hosts }: ConnectString): boolean {
     ({ host }) =>
       host === '::1' || host.toLowerCase() === 'localhost' || /^127(\.\d{1,3}){3}$/.test(host),
   );
+}
+
+/** Where an address map sends what is meant for a server. */
+export function mapped(server: HostPort, map: AddressMap | undefined): HostPort {
+  const text = map?.[formatHost(server)];
+  if (text === undefined) return server;
+  const { hostname, port } = new URL(`tcp://${text}`);
+  return { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || server.port) };
 }

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 /** Both are loaded when VS Code starts the extension. */
 const ENTRIES = ['src/extension.ts', 'src/workbench.ts'];
 
-it('starts with at most 250 kB, with nothing left to install', async () => {
+it('starts with at most 230 kB, with nothing left to install', async () => {
   const { metafile } = await build({
     entryPoints: ['src/extension.ts'],
     bundle: true,
@@ -34,7 +34,7 @@ it('starts with at most 250 kB, with nothing left to install', async () => {
   const bytes = [...atStart].reduce((sum, path) => sum + (outputs[path]?.bytes ?? 0), 0);
   console.log(`loaded when VS Code starts the extension: ${bytes} bytes`);
   expect(entries).toHaveLength(ENTRIES.length);
-  expect(bytes).toBeLessThanOrEqual(250_000);
+  expect(bytes).toBeLessThanOrEqual(230_000);
   const outside = Object.values(outputs).flatMap(({ imports }) => imports);
   const packages = outside
     .map(({ path }) => path)

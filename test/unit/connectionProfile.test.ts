@@ -46,18 +46,18 @@ describe('parseProfiles', () => {
   });
 
   it.each([
-    ['a text', 'must be an object'],
-    [null, 'must be an object'],
-    [{ connectString: 'h' }, '"id"'],
-    [{ id: 'Prod EU', connectString: 'h' }, '"id"'],
-    [{ id: 'a'.repeat(65), connectString: 'h' }, '"id"'],
-    [{ id: 'a' }, '"connectString"'],
-    [{ id: 'a', connectString: ['h'] }, '"connectString"'],
-    [{ id: 'a', connectString: 'h', name: 7 }, '"name"'],
-    [{ id: 'a', connectString: 'h', readOnly: 'no' }, '"readOnly"'],
-    [{ id: 'a', connectString: 'h', production: 'yes' }, '"production"'],
-    [{ id: 'a', connectString: 'h', keepUndo: 1 }, '"keepUndo"'],
-    [{ id: 'a', connectString: 'h', auth: 'ntlm' }, '"auth"'],
+    ['a text', 'Expected: an object'],
+    [null, 'Expected: an object'],
+    [{ connectString: 'h' }, 'connection.id is'],
+    [{ id: 'Prod EU', connectString: 'h' }, 'connection.id is'],
+    [{ id: 'a'.repeat(65), connectString: 'h' }, 'connection.id is'],
+    [{ id: 'a' }, 'connection.connectString is'],
+    [{ id: 'a', connectString: ['h'] }, 'connection.connectString is'],
+    [{ id: 'a', connectString: 'h', name: 7 }, 'connection.name is'],
+    [{ id: 'a', connectString: 'h', readOnly: 'no' }, 'connection.readOnly is'],
+    [{ id: 'a', connectString: 'h', production: 'yes' }, 'connection.production is'],
+    [{ id: 'a', connectString: 'h', keepUndo: 1 }, 'connection.keepUndo is'],
+    [{ id: 'a', connectString: 'h', auth: 'ntlm' }, 'connection.auth is'],
   ])('reports %j and keeps the entries around it', (entry, reason) => {
     const good = { id: 'good', connectString: 'h' };
     const { profiles, problems } = parseProfiles([entry, good], 'user');

@@ -50,7 +50,7 @@ describe.each([
 });
 
 it('the schema of rings takes a pool of a proxy’s configuration', () => {
-  const isValid = new Ajv({ strict: false }).compile(JSON.parse(read(fileOf('zkring'))) as object);
+  const isValid = new Ajv({ strict: false }).compile(ringSchema());
   const members = { file: 'haproxy.cfg', pool: 'caches', since: 'commit' };
   expect(isValid({ members })).toBe(true);
   expect(isValid({ members: { ...members, since: 'yesterday' } })).toBe(false);

@@ -73,7 +73,7 @@ class Reader {
       this.report('badValue', where, message);
     }
     const entries = names.slice(0, most).flatMap((name) => {
-      const at = kind === 'list' ? `${where}[${name}]` : inside(where, clip(name));
+      const at = kind === 'list' ? `${where}[${name}]` : inside(where, name);
       const read = this.read(item, value[name], at);
       return read === undefined ? [] : [[name, read] as const];
     });
@@ -86,8 +86,12 @@ class Reader {
       : Object.keys(value).filter((one) => !Object.hasOwn(fields, one));
     for (const name of others.slice(0, MAX_PROBLEMS)) {
       const known = nearestName(name, Object.keys(fields)) ?? '';
-      const message = l10n.t('{0} is not recognized. Did you mean {1}?', clip(name), known);
-      this.report('unknownField', inside(where, clip(name)), message);
+      const at = inside(where, name);
+      this.report(
+        'unknownField',
+        at,
+        l10n.t('{0} is not recognized. Did you mean {1}?', at, known),
+      );
     }
     const read: Record<string, unknown> = {};
     let isComplete = true;
@@ -212,7 +216,10 @@ function shown(value: unknown): string {
 }
 
 const clip = (text: string): string => (text.length > 40 ? `${text.slice(0, 40)}…` : text);
-const inside = (where: string, name: string): string => (where === '' ? name : `${where}.${name}`);
+
+/** The name may be hostile: it is cut, and its control characters are escaped. */
+const inside = (where: string, name: string): string =>
+  `${where === '' ? '' : `${where}.`}${JSON.stringify(clip(name)).slice(1, -1)}`;
 
 /** The known name that shares the most letter pairs with a misspelled one. */
 function nearestName(name: string, known: readonly string[]): string | undefined {

@@ -10,7 +10,6 @@ import { chooseSession } from '../chooseSession';
 import { registerCommand } from '../commands';
 import { Commands } from '../contributions';
 import type { UserInput } from '../userInput';
-import { questions } from './questions';
 
 export interface ServerFeature {
   readonly sessions: Sessions;
@@ -41,6 +40,7 @@ export function registerServer({
     if (!session) return;
     const title = l10n.t('Ask Server');
     const server = hostOf(target?.address) ?? (await chooseServer(session, ui, title));
+    const { questions } = await import('./questions');
     const question = await ui.pick({
       title,
       placeholder: l10n.t('Choose a command to send to {0}', formatHost(server)),

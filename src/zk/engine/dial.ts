@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { abortable, within } from '../../base/async';
 import { gatewayOf, type PodNamespace, podsOf } from '../../domain/addressMap';
 import type { TlsOptions } from '../client';
-import { formatHost, type HostPort } from '../connectString';
+import { formatHost, type HostPort, mapped } from '../connectString';
 import { shuffled } from './hosts';
 import { connectThroughSsh } from './ssh';
 import { connectTls } from './tls';
@@ -96,13 +96,6 @@ async function dialThrough(
     socket.destroy(); // else the tunnel would wait for its end
     throw error;
   });
-}
-
-export function mapped(server: HostPort, map: DialOptions['addressMap']): HostPort {
-  const text = map?.[formatHost(server)];
-  if (text === undefined) return server;
-  const { hostname, port } = new URL(`tcp://${text}`);
-  return { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || server.port) };
 }
 
 /** The addresses of a host. */

@@ -1,8 +1,8 @@
 import { BlockList, isIPv6 } from 'node:net';
 import { within } from '../../base/async';
 import { withGateway } from '../../domain/addressMap';
-import { type HostPort, parseConnectString } from '../connectString';
-import { mapped, resolve } from '../engine/dial';
+import { type HostPort, parseConnectString, mapped } from '../connectString';
+import { resolve } from '../engine/dial';
 import type { Reach } from '../sessions';
 
 /** Loopback, and the private ranges of RFC 1918, RFC 6598 and RFC 4193. */

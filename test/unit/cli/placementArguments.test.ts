@@ -56,17 +56,18 @@ describe('parseServerList', () => {
   });
 
   it.each([
-    [null, /Not a list of servers/],
-    [{ address: 'a:1' }, /Not a list of servers/],
-    [['a:1'], /Server 1: not an object/],
-    [[{ address: 'a:1' }, null], /Server 2: not an object/],
-    [[{ weight: 1 }], /Server 1: no "address"/],
-    [[{ address: 1 }], /"address" must be a string/],
-    [[{ address: 'a:1', weight: '2' }], /"weight" must be a number/],
-    [[{ address: 'a:1', down: 1 }], /"down" must be true or false/],
-    [[{ address: 'a:1', wieght: 2 }], /unknown field "wieght"/],
-    [[JSON.parse('{"__proto__":{"address":"a:1"}}')], /: no "address"/],
-    [[JSON.parse('{"address":"a:1","__proto__":{}}')], /unknown field "__proto__"/],
+    [null, /^servers is .* Expected: a list/],
+    [{ address: 'a:1' }, /^servers is .* Expected: a list/],
+    [['a:1'], /^servers\[0\] is "a:1"\. Expected: an object/],
+    [[{ address: 'a:1' }, null], /^servers\[1\] is null/],
+    [[{ weight: 1 }], /^servers\[0\]\.address is missing/],
+    [[{ address: 1 }], /address is 1\. Expected: a string/],
+    [[{ address: 'a:1', weight: '2' }], /weight is "2"\. Expected: a number/],
+    [[{ address: 'a:1', down: 1 }], /down is 1\. Expected: true or false/],
+    [[{ address: 'a:1', wieght: 2 }], /^servers\[0\]\.wieght is not recognized.* weight\?/],
+    [[{ address: 'a:1', '\u001b[2J': 1 }], /\.\\u001b\[2J is not recognized/],
+    [[JSON.parse('{"__proto__":{"address":"a:1"}}')], /__proto__ is not recognized/],
+    [[JSON.parse('{"address":"a:1","__proto__":{}}')], /__proto__ is not recognized/],
   ])('says what is wrong with %j', (value, message) => {
     expect(parseServerList(value)).toMatch(message);
   });

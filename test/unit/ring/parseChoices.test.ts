@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseChoices } from '../../../src/domain/ring/parseChoices';
+import { parseChoice, parseChoices } from '../../../src/domain/ring/parseChoices';
 
 describe('choices of a ring', () => {
   it('come back as they were kept', () => {
@@ -50,17 +50,37 @@ describe('choices of a ring', () => {
       whatIf: { removed: ['b:1'], added: [] },
     });
     expect(problems.map(({ where }) => where)).toEqual([
-      'members.servers[1]',
+      'members.servers[1].address',
       'members.servers[2]',
+      'options',
+      'replicas',
       'keys',
       'rates.arrivals',
-      'rates',
-      'replicas',
-      'load',
-      'options.hash',
-      'whatIf.weights',
-      'whatIf.removed',
+      'rates.service',
+      'load.a:1',
+      'whatIf.removed[0]',
+      'whatIf.weights.a:1',
     ]);
+  });
+
+  it('name a misspelled field, and keep the rest', () => {
+    const members = { file: 'haproxy.cfg', pol: 'caches' };
+    const { choices, problems } = parseChoices({ members, comment: 'not ours' });
+    expect(choices?.members).toEqual({ file: 'haproxy.cfg' });
+    expect(problems.map(({ message }) => message)).toEqual([
+      'members.pol is not recognized. Did you mean pool?',
+    ]);
+  });
+
+  it('take an empty choice for none', () => {
+    const members = { servers: [] };
+    const empty = { title: '', replicas: 1, distinctZones: false, popularity: 0, load: {} };
+    const whatIf = { removed: [' a:1', 'a:1', ''], drained: [], weights: {} };
+    expect(parseChoices({ members, ...empty, whatIf })).toEqual({
+      choices: { members, options: {}, whatIf: { removed: ['a:1'], added: [] } },
+      problems: [],
+    });
+    expect(parseChoice('keys', { pattern: '' })).toBeUndefined();
   });
 
   it('are bounded', () => {

@@ -49,11 +49,11 @@ describe('rules', () => {
       { pattern: '/e' },
     ]);
     expect(problems).toEqual([
-      `entry 2: chain must list at most 8 of ${STEPS.join(', ')}`,
-      'entry 3: unknown charset',
-      'entry 4: pattern is missing',
-      'entry 5: not an object',
-      `entry 6: chain must list at most 8 of ${STEPS.join(', ')}`,
+      `values.decoders[1].chain[0] is "rot13". Expected: one of ${STEPS.join(', ')}.`,
+      'values.decoders[2].charset is "ebcdic". Expected: an encoding such as utf-8 or gb18030.',
+      'values.decoders[3].pattern is missing. Expected: a string of up to 1000 characters.',
+      'values.decoders[4] is null. Expected: an object.',
+      'values.decoders[5].chain has more entries than the limit of 8.',
     ]);
     expect(parseRules('nonsense')).toEqual({ rules: [], problems: [] });
   });
