@@ -1,6 +1,7 @@
-import { createPlacement, isProblems } from '../../src/domain/placement/createPlacement';
+import { createPlacement } from '../../src/domain/placement/createPlacement';
 import { zipf } from '../../src/domain/placement/balance';
 import type { Placement } from '../../src/domain/placement/types';
+import { isProblems } from '../../src/domain/problem';
 import { displayName } from '../../src/domain/znode/displayName';
 import type { RingKeyList, RingPlacementInput } from '../../src/protocol/ring';
 import type { KeyRow, KeySummary, PlaceInput, RowPage, RowQuery } from './placerMessages';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import type { Problem } from '../problem';
+import { isProblems, type Problem } from '../problem';
 import { parseAddress } from '../address';
-import { createPlacement, isProblems } from '../placement/createPlacement';
+import { createPlacement } from '../placement/createPlacement';
 import type { Options, Server } from '../placement/types';
 import {
   type CheckedPool,

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { Problem } from '../problem';
+import { isProblems, type Problem } from '../problem';
 import { assignmentOwners, parseAssignment, unknownOwners } from './parseAssignment';
 import { membersOf } from './members';
 import { newPlacement } from './placement';
@@ -49,9 +49,4 @@ function readAssignment(
   }
   const message = l10n.t('{0} computes the owners itself and takes no assignment.', preset.title);
   return [{ code: 'assignment.unwanted', message, where: 'assignment' }];
-}
-
-/** Whether a result is a list of problems. */
-export function isProblems(result: object | undefined): result is Problem[] {
-  return Array.isArray(result);
 }

@@ -1,5 +1,6 @@
+import { isProblems } from '../problem';
 import { encodeUtf8 } from '../textCoding';
-import { createPlacement, isProblems } from './createPlacement';
+import { createPlacement } from './createPlacement';
 import { fittingSizes, type Range } from './identifySizes';
 import { isUp, membersOf, nameOf } from './members';
 import { findDefinition, presets } from './presets';

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { createPlacement, isProblems } from './createPlacement';
+import { isProblems } from '../problem';
+import { createPlacement } from './createPlacement';
 import { nameOf, withIdsOf } from './members';
 import { movement } from './movement';
 import { findPreset } from './presets';

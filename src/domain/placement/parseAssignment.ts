@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { Problem } from '../problem';
+import { problem, type Problem } from '../problem';
 import type { Assignment, AssignmentKind, Server } from './types';
 
 /** Checks of assignments, which come from files and from znodes. */
@@ -20,23 +20,23 @@ export function parseAssignment(
   const list = isEntry(value) ? value[kind] : undefined;
   if (!Array.isArray(list) || list.length === 0) {
     return [
-      problem('assignment.shape', l10n.t('The assignment needs a "{0}" list.', kind), 'assignment'),
+      problem('assignment.shape', 'assignment', l10n.t('The assignment needs a "{0}" list.', kind)),
     ];
   }
   if (list.length > MAX_ENTRIES) {
     const message = l10n.t('At most {0} entries can be read.', MAX_ENTRIES);
-    return [problem('assignment.tooMany', message, `assignment.${kind}`)];
+    return [problem('assignment.tooMany', `assignment.${kind}`, message)];
   }
   const check = checks[kind];
   const slots = SLOTS[presetId] ?? 0;
   for (const [i, entry] of list.entries()) {
     const message = check(entry, slots);
     if (message === undefined) continue;
-    return [problem('assignment.entry', message, `assignment.${kind}[${i}]`)];
+    return [problem('assignment.entry', `assignment.${kind}[${i}]`, message)];
   }
   if (kind === 'slots' && slotCount(list) > slots) {
     const message = l10n.t('The slots overlap: they add up to more than {0}.', slots);
-    return [problem('assignment.overlap', message, 'assignment.slots')];
+    return [problem('assignment.overlap', 'assignment.slots', message)];
   }
   // Each entry has passed the check of its kind.
   return { [kind]: list };
@@ -86,11 +86,6 @@ const checks: Record<AssignmentKind, (entry: unknown, slots: number) => string |
 const isEntry = (value: unknown): value is Entry =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 const isName = (value: unknown): value is string => typeof value === 'string' && value !== '';
-const problem = (code: string, message: string, where: string): Problem => ({
-  code,
-  message,
-  where,
-});
 
 /** The owners that an assignment names, each once, in its order. */
 export function assignmentOwners(assignment: Assignment): string[] {
@@ -110,6 +105,6 @@ export function unknownOwners(assignment: Assignment, servers: readonly Server[]
     .filter((owner) => !known.has(owner))
     .slice(0, 5)
     .map((owner) =>
-      problem('assignment.owner', l10n.t('"{0}" is not one of the servers.', owner), 'assignment'),
+      problem('assignment.owner', 'assignment', l10n.t('"{0}" is not one of the servers.', owner)),
     );
 }

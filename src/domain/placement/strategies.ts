@@ -1,7 +1,7 @@
 import { encodeUtf8 } from '../textCoding';
-import type { Problem } from '../problem';
+import { isProblems, problem, type Problem } from '../problem';
 import { balanceOf, fairShares, keyLoads, type Balance } from './balance';
-import { createPlacement, isProblems } from './createPlacement';
+import { createPlacement } from './createPlacement';
 import { keyMovement, movement } from './movement';
 import { presets } from './presets';
 import { isUp } from './members';
@@ -129,12 +129,9 @@ export function simulatePolicy(
   requests: number,
   random: () => number,
 ): Float64Array | Problem[] {
-  const problem = (code: string, message: string, where: string): Problem[] => [
-    { code, message, where },
-  ];
   if (!(servers >= 1 && requests >= 0 && servers <= MAX_REQUESTS && requests <= MAX_REQUESTS)) {
     const message = `Simulate at least one server and at most ${MAX_REQUESTS} requests.`;
-    return problem('policy.size', message, 'requests');
+    return [problem('policy.size', 'requests', message)];
   }
   const loads = new Float64Array(Math.floor(servers));
   const draw = (): number => Math.min(loads.length - 1, Math.floor(random() * loads.length));
@@ -150,7 +147,7 @@ export function simulatePolicy(
     },
   };
   const next = choose[policy];
-  if (next === undefined) return problem('policy.unknown', `No policy "${policy}".`, 'policy');
+  if (next === undefined) return [problem('policy.unknown', 'policy', `No policy "${policy}".`)];
   for (let request = 0; request < requests; request++) {
     const server = next(request);
     loads[server] = load(server) + 1;

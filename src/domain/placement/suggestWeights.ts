@@ -1,5 +1,5 @@
+import { isProblems } from '../problem';
 import { balanceOf, fairShares } from './balance';
-import { isProblems } from './createPlacement';
 import { expectedLoads } from './load';
 import { movement } from './movement';
 import type { Placement } from './types';

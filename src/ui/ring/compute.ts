@@ -1,7 +1,7 @@
-import type { Problem } from '../../domain/problem';
+import { isProblems, type Problem } from '../../domain/problem';
 import type { Member } from '../../domain/membership/member';
 import { fairShares, keyLoads, zipf } from '../../domain/placement/balance';
-import { createPlacement, isProblems } from '../../domain/placement/createPlacement';
+import { createPlacement } from '../../domain/placement/createPlacement';
 import { NOBODY } from '../../domain/placement/division/division';
 import { expectedLoads } from '../../domain/placement/load';
 import { isUp, nameIn, nameOf } from '../../domain/placement/members';

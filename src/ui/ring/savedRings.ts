@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
-import { createPlacement, isProblems } from '../../domain/placement/createPlacement';
+import { createPlacement } from '../../domain/placement/createPlacement';
+import { isProblems } from '../../domain/problem';
 import { RING_FILE_ENDING, readRingFile } from '../../domain/ring/ringFile';
 import { decodeUtf8 } from '../../domain/textCoding';
 import { parentPath, type ZPath } from '../../domain/znode/path';

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { poolConfig } from '../../../src/domain/config/pool';
 import { parseMembers } from '../../../src/domain/membership/parse';
-import { isProblems } from '../../../src/domain/placement/createPlacement';
 import { withIdsOf } from '../../../src/domain/placement/members';
 import { movement, movementByServer } from '../../../src/domain/placement/movement';
 import { needlessMovement } from '../../../src/domain/placement/needless';
 import { strategies } from '../../../src/domain/placement/strategies';
 import type { Server } from '../../../src/domain/placement/types';
 import { changedServers, tryWhatIf } from '../../../src/domain/placement/whatIf';
+import { isProblems } from '../../../src/domain/problem';
 import { encodeUtf8 } from '../../../src/domain/textCoding';
 import { child, inputOf } from '../membership/children';
 import { addresses, ok, place } from './place';

@@ -1,5 +1,6 @@
-import { createPlacement, isProblems } from '../../../src/domain/placement/createPlacement';
+import { createPlacement } from '../../../src/domain/placement/createPlacement';
 import type { Options, Placement, Server } from '../../../src/domain/placement/types';
+import { isProblems } from '../../../src/domain/problem';
 
 /** A placement that must exist. */
 export function place(

@@ -1,12 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { balanceOf } from '../../../src/domain/placement/balance';
-import { createPlacement, isProblems } from '../../../src/domain/placement/createPlacement';
+import { createPlacement } from '../../../src/domain/placement/createPlacement';
 import { expectedLoads } from '../../../src/domain/placement/load';
 import { movement } from '../../../src/domain/placement/movement';
 import { strategies, type Strategy } from '../../../src/domain/placement/strategies';
 import { suggestWeights } from '../../../src/domain/placement/suggestWeights';
 import type { Options, Placement, Server } from '../../../src/domain/placement/types';
 import { changedServers, isNothing, tryWhatIf } from '../../../src/domain/placement/whatIf';
+import { isProblems } from '../../../src/domain/problem';
 import { seededRandom } from '../../simulation/random';
 import { encodeUtf8 } from '../../../src/domain/textCoding';
 

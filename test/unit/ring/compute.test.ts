@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Member } from '../../../src/domain/membership/member';
-import { createPlacement, isProblems } from '../../../src/domain/placement/createPlacement';
+import { createPlacement } from '../../../src/domain/placement/createPlacement';
+import { isProblems } from '../../../src/domain/problem';
 import { encodeUtf8 } from '../../../src/domain/textCoding';
 import type { Placement } from '../../../src/domain/placement/types';
 import type { WhatIf } from '../../../src/domain/placement/whatIf';

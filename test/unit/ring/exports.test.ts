@@ -1,8 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
 import { printMovement } from '../../../src/cli/moveCommand';
-import { createPlacement, isProblems } from '../../../src/domain/placement/createPlacement';
+import { createPlacement } from '../../../src/domain/placement/createPlacement';
 import type { Placement, Server } from '../../../src/domain/placement/types';
 import { tryWhatIf, type WhatIf } from '../../../src/domain/placement/whatIf';
+import { isProblems } from '../../../src/domain/problem';
 import { patternKeys } from '../../../src/domain/ring/keyPattern';
 import { computeRing } from '../../../src/ui/ring/compute';
 import { movesText, placementText } from '../../../src/ui/ring/exports';

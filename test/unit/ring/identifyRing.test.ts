@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
-import { createPlacement, isProblems } from '../../../src/domain/placement/createPlacement';
+import { createPlacement } from '../../../src/domain/placement/createPlacement';
 import type { Placement } from '../../../src/domain/placement/types';
+import { isProblems } from '../../../src/domain/problem';
 import { encodeUtf8 } from '../../../src/domain/textCoding';
 import { identifyRing } from '../../../src/ui/ring/identifyRing';
 import { ScriptedUser } from '../../fakes/userInput';

@@ -5,7 +5,7 @@ import { xxHash64 } from '../hashes/xxHash64';
 import { type Member } from '../division/points';
 import { Table } from '../division/table';
 import { encodeUtf8 } from '../../textCoding';
-import type { Problem } from '../../problem';
+import { problem, type Problem } from '../../problem';
 import { scaledPoints } from './counts';
 import { XXH64 } from './hashNames';
 import { choice, number, text, whole } from './options';
@@ -57,16 +57,19 @@ function inOrder(
 
 /** Maglev's table, hosts sorted by hash key, lighter ones skipping turns (maglev_lb.cc). */
 function maglevCells(members: readonly Member[], size: number): Int32Array | Problem[] {
-  const problem = (code: string, message: string): Problem[] => [
-    { code, message, where: 'options.table_size' },
-  ];
+  const where = 'options.table_size';
   if (!isPrime(size))
-    return problem('maglev.prime', l10n.t('The table size {0} is not a prime number.', size));
+    return [
+      problem('maglev.prime', where, l10n.t('The table size {0} is not a prime number.', size)),
+    ];
   if (members.length * size > MAX_TURNS) {
-    return problem(
-      'maglev.size',
-      l10n.t('This table is too large for that many servers. Choose a smaller one.'),
-    );
+    return [
+      problem(
+        'maglev.size',
+        where,
+        l10n.t('This table is too large for that many servers. Choose a smaller one.'),
+      ),
+    ];
   }
   const hosts = [...members].sort(byHashKey).map((member) => {
     const key = encodeUtf8(hashKey(member));
