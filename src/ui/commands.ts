@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { isAbort } from '../base/assert';
 import type { Logger } from '../base/logger';
 import { displayName } from '../domain/znode/displayName';
 import { ZkError } from '../zk/errors';
@@ -82,9 +83,5 @@ function refusedBy(error: unknown): string | undefined {
 }
 
 function isCancellation(error: unknown): boolean {
-  return (
-    error instanceof Cancelled ||
-    error instanceof vscode.CancellationError ||
-    (error instanceof Error && error.name === 'AbortError')
-  );
+  return error instanceof Cancelled || error instanceof vscode.CancellationError || isAbort(error);
 }

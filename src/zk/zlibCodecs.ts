@@ -1,4 +1,5 @@
 import { gunzipSync, gzipSync, inflateSync, deflateSync, type ZlibOptions } from 'node:zlib';
+import { codeOf } from '../base/assert';
 import type { Codec, Codecs } from '../domain/values/codecs';
 
 /** With `info`, what Node returns besides the bytes; its types know the bytes only. */
@@ -26,8 +27,7 @@ function bounded(unpack: Unpack): Codec['unpack'] {
       const { buffer, engine } = unpack(data, options) as WithEngine;
       return { bytes: buffer, consumed: engine.bytesWritten };
     } catch (error) {
-      const code = error instanceof Error && 'code' in error ? error.code : undefined;
-      return code === 'ERR_BUFFER_TOO_LARGE' ? 'tooLarge' : 'damaged';
+      return codeOf(error) === 'ERR_BUFFER_TOO_LARGE' ? 'tooLarge' : 'damaged';
     }
   };
 }

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { messageOf } from '../../base/assert';
 import { isObject } from '../membership/json';
 import type { RingChoices } from './choices';
 import { parseChoices } from './parseChoices';
@@ -68,7 +69,7 @@ function parseJson(text: string): { readonly json: unknown } | string {
   try {
     return { json: JSON.parse(text.replace(/^\ufeff/, '')) };
   } catch (error) {
-    return l10n.t('This is not valid JSON: {0}', error instanceof Error ? error.message : '');
+    return l10n.t('This is not valid JSON: {0}', messageOf(error));
   }
 }
 

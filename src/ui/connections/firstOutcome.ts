@@ -1,4 +1,4 @@
-import { messageOf } from '../../base/assert';
+import { isAbort, messageOf } from '../../base/assert';
 import { within } from '../../base/async';
 import type { Disposable } from '../../base/disposable';
 import type { ConnectionState, ZkClient } from '../../zk/client';
@@ -63,8 +63,7 @@ function outcomeOf(state: ConnectionState, hostCount: number): FirstOutcome | un
 
 function outcomeOfError(error: unknown): FirstOutcome {
   if (ZkError.is(error, 'AuthFailed')) return { kind: 'authFailed' };
-  const aborted = error instanceof Error && error.name === 'AbortError';
-  if (aborted || ZkError.is(error, 'Closed')) return { kind: 'closed' };
+  if (isAbort(error) || ZkError.is(error, 'Closed')) return { kind: 'closed' };
   return refusedBy(error);
 }
 

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { messageOf } from '../../base/assert';
+import { codeOf, messageOf } from '../../base/assert';
 import { gatewayOf, isSshHost, podsOf, toPods, withGateway } from '../../domain/addressMap';
 import { chrootOf } from '../../zk/connectString';
 import { WentBack } from '../userInput';
@@ -93,7 +93,7 @@ async function ask<T>(wizard: Wizard, question: () => Promise<T>): Promise<T> {
   try {
     return await wizard.ui.progress(info, question);
   } catch (error) {
-    if (!(error instanceof Error) || !('code' in error)) throw error;
+    if (codeOf(error) === undefined) throw error;
     return fail(wizard, l10n.t('kubectl failed: {0}', messageOf(error)));
   }
 }

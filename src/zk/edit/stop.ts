@@ -1,3 +1,4 @@
+import { isAbort } from '../../base/assert';
 import type { ZPath } from '../../domain/znode/path';
 import { ZkError, type ZkErrorCode } from '../errors';
 import { isOutcomeUnknown } from './undo';
@@ -54,7 +55,7 @@ const REASONS: Partial<Record<ZkErrorCode, StopReason>> = {
 /** What a write that failed so means for the change that it is part of. */
 export function stopFor(error: unknown): Stop {
   if (error instanceof UnexpectedState) return error.stop;
-  if (error instanceof Error && error.name === 'AbortError') return { reason: 'cancelled' };
+  if (isAbort(error)) return { reason: 'cancelled' };
   if (!(error instanceof ZkError)) return { reason: 'failed', error };
   if (isOutcomeUnknown(error)) return { reason: 'connection', error };
   const reason = REASONS[error.code] ?? 'failed';

@@ -1,3 +1,4 @@
+import { isAbort } from '../../base/assert';
 import type { AclEntry } from '../../domain/znode/acl';
 import type { ZPath } from '../../domain/znode/path';
 import type { ZnodeStat } from '../../domain/znode/stat';
@@ -153,7 +154,7 @@ export async function recordWrite<T>(
     return result;
   } catch (error) {
     // Where nobody knows whether it took effect, the restore finds out.
-    const isLeftAlone = lost.length > 0 && error instanceof Error && error.name === 'AbortError';
+    const isLeftAlone = lost.length > 0 && isAbort(error);
     if (!isKept || !(isLeftAlone || isOutcomeUnknown(error))) await undo?.discard();
     else await undo?.commit(change.kind === 'setAcl' ? lost.map(withNewAcl) : []);
     throw error;

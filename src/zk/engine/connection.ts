@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { messageOf } from '../../base/assert';
+import { asError, codeOf, messageOf } from '../../base/assert';
 import { ZkError } from '../errors';
 import { Fifo } from './fifo';
 import { FrameReader } from './frames';
@@ -193,7 +193,7 @@ export class Connection {
     try {
       action();
     } catch (error) {
-      this.close(error instanceof Error ? error : new Error(messageOf(error)));
+      this.close(asError(error));
     }
   }
 
@@ -231,8 +231,7 @@ export class Connection {
 }
 
 /** With TLS 1.3 a server judges our certificate after the handshake, and says so by an alert. */
-const isAlert = (error: Error): boolean =>
-  'code' in error && /^ERR_SSL_.+_ALERT_/.test(String(error.code));
+const isAlert = (error: Error): boolean => /^ERR_SSL_.+_ALERT_/.test(String(codeOf(error)));
 
 function isRewatch(opCode: number): boolean {
   return opCode === OpCode.setWatches || opCode === OpCode.setWatches2;

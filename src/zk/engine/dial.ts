@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { lookup } from 'node:dns/promises';
 import { connect, connect as connectTcp, isIP, type Socket } from 'node:net';
 import { once } from 'node:events';
+import { codeOf, errorWithCode } from '../../base/assert';
 import { abortable, within } from '../../base/async';
 import { gatewayOf, type PodNamespace, podsOf } from '../../domain/addressMap';
 import type { TlsOptions } from '../client';
@@ -32,13 +33,8 @@ export const TOO_MANY_CONNECTIONS = l10n.t(
   'it may already have too many connections from this address (maxClientCnxns, 60 by default)',
 );
 
-/** An error of our own that means what the system means by this code. */
-export const errorWithCode = (code: string, message: string): Error =>
-  Object.assign(new Error(message), { code });
-
 /** Whether the server closed a connection so soon that the system calls it a broken pipe. */
-export const isHangUp = (error: unknown): boolean =>
-  error instanceof Error && 'code' in error && error.code === 'EPIPE';
+export const isHangUp = (error: unknown): boolean => codeOf(error) === 'EPIPE';
 
 /**
  * Opens a connection to a server. Its name is resolved anew each time, and every address that it

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { codeOf } from '../../base/assert';
 import { abortable } from '../../base/async';
 import type { ConnectFailure } from '../connectFailure';
 import type { HostPort } from '../connectString';
@@ -57,7 +58,7 @@ export class Dialer {
       return { socket: await dial(host, this.dialOptions(this.stop)), signIn };
     } catch (error) {
       // Where nobody listens nobody has to be spared, and a session may wait to be saved.
-      if (isRefused(error)) this.forgive();
+      if (codeOf(error) === 'ECONNREFUSED') this.forgive();
       throw error;
     }
   }
@@ -118,9 +119,6 @@ export class Dialer {
     };
   }
 }
-
-const isRefused = (error: unknown): boolean =>
-  error instanceof Error && 'code' in error && error.code === 'ECONNREFUSED';
 
 /** How many attempts may follow each other at once, and how long one more has to wait for. */
 const BURST = 4;

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
+import { errorWithCode } from '../../base/assert';
 import { ClosedByServer, Connection, type ConnectionListener } from './connection';
-import { errorWithCode, TOO_MANY_CONNECTIONS } from './dial';
+import { TOO_MANY_CONNECTIONS } from './dial';
 import { DEFAULT_FRAME_LIMIT } from './frames';
 import type { ConnectReply, ConnectRequest } from './handshake';
 import type { JuteReader } from './juteReader';

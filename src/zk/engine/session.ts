@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { messageOf } from '../../base/assert';
+import { asError } from '../../base/assert';
 import { Emitter } from '../../base/event';
 import type { ConnectionState, Credential } from '../client';
 import { connectFailure, type ConnectFailure } from '../connectFailure';
@@ -188,7 +188,7 @@ export class Session implements LinkOwner {
     if (!this.isUnproven) this.dialer.granted();
     this.prepare(link, reply).catch((error: unknown) => {
       if (error instanceof CredentialsRefused) this.refuse(error.cause as ZkError);
-      link.connection.close(error instanceof Error ? error : new Error(messageOf(error)));
+      link.connection.close(asError(error));
     });
   }
 
@@ -247,7 +247,7 @@ export class Session implements LinkOwner {
       return cause;
     } catch (error) {
       if (error instanceof CredentialsRefused) this.refuse(error.cause as ZkError);
-      return error instanceof Error ? error : new Error(messageOf(error));
+      return asError(error);
     }
   }
 

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { errorWithCode } from '../../base/assert';
 import { formatHost, type HostPort } from '../connectString';
 import { tunnelBy } from './tunnel';
 
@@ -76,7 +77,7 @@ async function openSocks(
     formatHost(target),
     timeoutMs,
   );
-  const silence = Object.assign(new Error(late), { code: 'ETIMEDOUT' });
+  const silence = errorWithCode('ETIMEDOUT', late);
   const timer = setTimeout(() => socket.destroy(silence), timeoutMs);
   signal.addEventListener('abort', onAbort, { once: true });
   try {

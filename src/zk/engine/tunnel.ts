@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import type { Readable } from 'node:stream';
+import { codeOf, errorWithCode } from '../../base/assert';
 import { within } from '../../base/async';
 
 /** A tunnel that nobody uses ends after so long. */
@@ -133,8 +134,7 @@ async function freePort(): Promise<number> {
 }
 
 /** Whether a program did not start because there is none. */
-export const isMissing = (error: unknown): boolean =>
-  error instanceof Error && 'code' in error && error.code === 'ENOENT';
+export const isMissing = (error: unknown): boolean => codeOf(error) === 'ENOENT';
 
 /** What to do about it, which the system doesn't say. */
 export function notFound(command = ''): Error {
@@ -142,5 +142,5 @@ export function notFound(command = ''): Error {
     'The command {0} was not found. Install it, or add its folder to PATH, then restart VS Code.',
     command,
   );
-  return Object.assign(new Error(message), { code: 'ENOENT' });
+  return errorWithCode('ENOENT', message);
 }

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { createContext, Script, type Context } from 'node:vm';
+import { codeOf } from '../../base/assert';
 import {
   compileSearch,
   findInText,
@@ -76,8 +77,7 @@ function runLimited(context: Context): ZnodeMatches[] {
   try {
     return CALL.runInContext(context, { timeout: LONGEST_MS }) as ZnodeMatches[];
   } catch (error) {
-    const isSlow = error instanceof Error && 'code' in error && error.code === TIMEOUT;
-    if (!isSlow) throw error;
+    if (codeOf(error) !== TIMEOUT) throw error;
     throw new Error(l10n.t('Searching for this expression takes too long.'), { cause: error });
   }
 }

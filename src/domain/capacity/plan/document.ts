@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { messageOf } from '../../../base/assert';
 import { isProblems, type Problem, problem } from '../../problem';
 import { fromVersion1 } from './fromVersion1';
 import { PLAN_FIELD, type PlanInput } from './inputFields';
@@ -39,7 +40,7 @@ export function parsePlan(text: string): PlanDocument | Problem[] {
   try {
     value = JSON.parse(text.replace(/^\ufeff/, ''));
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = messageOf(error);
     return [problem('notJson', '', l10n.t('The plan is not valid JSON: {0}', why.slice(0, 200)))];
   }
   return readPlan(value);
