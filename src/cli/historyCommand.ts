@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { formatAcl } from '../domain/znode/aclText';
+import { formatZxid, formatSessionId } from '../domain/znode/format';
 import { isWithin, type ZPath } from '../domain/znode/path';
 import { visibleAcl } from '../sandbox/access';
 import { Findings } from '../sandbox/dataFolder/findings';
@@ -8,7 +9,7 @@ import { Recording } from '../sandbox/dataFolder/recording';
 import { NULL_DATA } from '../zk/engine/nullData';
 import { FAILED, readArguments, UsageError, type CommandGroup } from './command';
 import { znodePath } from './ensemble';
-import { complain, hex, isoTime, print } from './output';
+import { complain, isoTime, print } from './output';
 
 const options = { below: { type: 'boolean', default: false } } as const;
 
@@ -43,9 +44,9 @@ function lineOf({ entry, change }: Event): string {
   const { type, path } = change;
   const by = causeOf(entry);
   return JSON.stringify({
-    zxid: hex(entry.zxid),
+    zxid: formatZxid(entry.zxid),
     time: isoTime(entry.time),
-    session: hex(entry.session),
+    session: formatSessionId(entry.session),
     type,
     path,
     ...(by && { by }),

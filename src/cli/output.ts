@@ -13,11 +13,6 @@ const harmless = (text: string): string => text.replace(/[^\P{Cc}\n\t]/gu, escap
 /** ECMAScript's `Date` ends here. */
 const LAST_DATE_MS = 8.64e15;
 
-/** Of sessions and transactions. */
-export function hex(id: bigint): string {
-  return `0x${BigInt.asUintN(64, id).toString(16)}`;
-}
-
 /** ms since 1970 of somebody else's clock, which may be past all calendars. */
 export function isoTime(ms: number): string {
   return Math.abs(ms) <= LAST_DATE_MS ? new Date(ms).toISOString() : String(ms);

@@ -1,11 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { join } from 'node:path';
+import { formatZxid } from '../domain/znode/format';
 import type { Content } from '../sandbox/contents';
 import { parseMoment, type Moment } from '../sandbox/dataFolder/moment';
 import type { Position } from '../sandbox/dataFolder/recordedTree';
 import { startSandbox } from '../sandbox/start';
 import { readArguments, UsageError, type CommandGroup } from './command';
-import { complain, hex, isoTime, print } from './output';
+import { complain, isoTime, print } from './output';
 
 const options = {
   port: { type: 'string', default: '0' },
@@ -91,5 +92,5 @@ function momentOf(text: string): NonNullable<Moment['at']> {
 }
 
 function positionText({ zxid, time }: Position): string {
-  return time === undefined ? hex(zxid) : `${hex(zxid)} ${isoTime(time)}`;
+  return time === undefined ? formatZxid(zxid) : `${formatZxid(zxid)} ${isoTime(time)}`;
 }

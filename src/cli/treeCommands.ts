@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { silentLogger } from '../base/logger';
+import { formatZxid, formatSessionId } from '../domain/znode/format';
 import type { ZPath } from '../domain/znode/path';
 import type { ZnodeStat } from '../domain/znode/stat';
 import type { ZkClient } from '../zk/client';
@@ -9,7 +10,7 @@ import { readTree } from '../zk/tree/readTree';
 import { ZnodeModel } from '../zk/znodeModel';
 import { FAILED, readArguments, UsageError, type CommandGroup } from './command';
 import { ENSEMBLE_HELP, ENSEMBLE_OPTIONS, pacerOf, withEnsemble, znodePath } from './ensemble';
-import { complain, hex, print, singleLine, write } from './output';
+import { complain, print, singleLine, write } from './output';
 
 /** `zkw walk` and `zkw watch`: a subtree of a live ensemble. */
 export const treeCommands: CommandGroup = {
@@ -97,6 +98,6 @@ function toJson({ type, path, stat, error }: SubtreeEvent): object {
 
 function statJson(stat: ZnodeStat): object {
   const { version, dataLength, numChildren, ephemeralOwner, mzxid } = stat;
-  const owner = ephemeralOwner === 0n ? {} : { ephemeralOwner: hex(ephemeralOwner) };
-  return { version, dataLength, numChildren, mzxid: hex(mzxid), ...owner };
+  const owner = ephemeralOwner === 0n ? {} : { ephemeralOwner: formatSessionId(ephemeralOwner) };
+  return { version, dataLength, numChildren, mzxid: formatZxid(mzxid), ...owner };
 }

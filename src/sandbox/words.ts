@@ -1,3 +1,4 @@
+import { formatZxid, formatSessionId } from '../domain/znode/format';
 import type { Connection, Host } from './connection';
 import type { Times } from './requestTimes';
 
@@ -40,7 +41,7 @@ function server(host: Host, listed = ''): string {
     `Sent: ${sent}`,
     `Connections: ${open(host).length}`,
     'Outstanding: 0',
-    `Zxid: 0x${host.db.zxid.toString(16)}`,
+    `Zxid: ${formatZxid(host.db.zxid)}`,
     // Also of the past: a server that calls itself read-only has lost its ensemble.
     'Mode: standalone',
     `Node count: ${host.db.tree.size}`,
@@ -79,7 +80,7 @@ function residents({ db }: Host): string {
   const lines = db.sessions
     .lasting()
     .map(
-      (id) => ` /sandbox:${id & 0xffffn}[1](queued=0,recved=0,sent=0,sid=0x${id.toString(16)})\n`,
+      (id) => ` /sandbox:${id & 0xffffn}[1](queued=0,recved=0,sent=0,sid=${formatSessionId(id)})\n`,
     );
   return lines.join('');
 }
@@ -92,7 +93,7 @@ function full(one: Connection, { db }: Host): string {
   const { sessionId, establishedAt, lastResponseAt } = one;
   if (sessionId === 0n) return brief(one);
   const timeoutMs = db.sessions.timeoutOf(sessionId) ?? 0;
-  const id = `0x${sessionId.toString(16)}`;
+  const id = formatSessionId(sessionId);
   return `${brief(one)},sid=${id},est=${establishedAt},to=${timeoutMs},lresp=${lastResponseAt}`;
 }
 
@@ -115,7 +116,7 @@ function ephemerals({ db: { tree, sessions } }: Host): string {
     'ephemeral nodes dump:',
     `Sessions with Ephemerals (${owners.length}):`,
     ...owners.flatMap((id) => [
-      `0x${id.toString(16)}:`,
+      `${formatSessionId(id)}:`,
       ...tree.ephemeralsOf(id).map((path) => `\t${path}`),
     ]),
     'Connections dump:',

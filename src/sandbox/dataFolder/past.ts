@@ -1,3 +1,4 @@
+import { formatSessionId } from '../../domain/znode/format';
 import type { ZPath } from '../../domain/znode/path';
 import { ActivityCounter, type Activity } from './activity';
 import { clientNames } from './clientNames';
@@ -96,7 +97,7 @@ export class Past {
   }
 }
 
-const hexOf = (session: bigint): string => BigInt.asUintN(64, session).toString(16);
+const hexOf = (session: bigint): string => formatSessionId(session).slice('0x'.length);
 
 const hasName = (one: readonly [bigint, string | undefined]): one is [bigint, string] =>
   one[1] !== undefined;

@@ -1,4 +1,5 @@
 import { rename, rm, writeFile } from 'node:fs/promises';
+import { formatZxid } from '../../domain/znode/format';
 import type { ZPath } from '../../domain/znode/path';
 import type { ZkReader } from '../client';
 import { liveTree, type LiveTreeOptions } from './openTree';
@@ -20,7 +21,7 @@ export async function* exportTree(
   { name, pacer, digestIds = false, onZnode }: ExportOptions,
 ): AsyncGenerator<string> {
   await client.sync(top);
-  const zxid = (): string => `0x${client.lastZxid.toString(16)}`;
+  const zxid = (): string => formatZxid(client.lastZxid);
   yield* formatTree(liveTree(client, top, { pacer, onZnode }), {
     title: [
       `Znodes of ${name} ${top}`,
