@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { isIP } from 'node:net';
-import { ALL_PERMISSIONS, PERMISSIONS, type AclEntry } from '../domain/znode/acl';
+import { ALL_PERMISSIONS, isAnyone, PERMISSIONS, type AclEntry } from '../domain/znode/acl';
 import { ZkError } from '../zk/errors';
 
 /** Who a connection is known as. */
@@ -73,12 +73,8 @@ export function isPermitted(
   return acl.some(
     (entry) =>
       (entry.permissions & permissions & ALL_PERMISSIONS) !== 0 &&
-      (isEverybody(entry) || identities.some((identity) => matches(entry, identity))),
+      (isAnyone(entry) || identities.some((identity) => matches(entry, identity))),
   );
-}
-
-function isEverybody({ scheme, id }: AclEntry): boolean {
-  return scheme === 'world' && id === 'anyone';
 }
 
 function matches(entry: AclEntry, { scheme, id }: Identity): boolean {
@@ -88,7 +84,7 @@ function matches(entry: AclEntry, { scheme, id }: Identity): boolean {
 
 function isValid(entry: AclEntry): boolean {
   const { scheme, id } = entry;
-  if (isEverybody(entry)) return true;
+  if (isAnyone(entry)) return true;
   if (scheme === 'digest') return DIGEST_ID.test(id);
   return scheme === 'ip' && networkOf(id) !== undefined;
 }

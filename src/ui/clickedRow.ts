@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type * as vscode from 'vscode';
 
 const TRIES = 50;
@@ -11,7 +12,7 @@ export async function clickedRow<T>(
   view: Pick<vscode.TreeView<T>, 'selection'>,
 ): Promise<T | undefined> {
   for (let tries = 0; view.selection.length === 0 && tries < TRIES; tries++) {
-    await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+    await sleep(PAUSE_MS);
   }
   return view.selection[0];
 }

@@ -1,5 +1,5 @@
 import type { Member } from './division/points';
-import type { Preset, Server } from './types';
+import type { Placement, Preset, Server } from './types';
 
 /** What tells a server from the others of its list: shards may share an address. */
 export const nameOf = ({ name, address }: Server): string => name ?? address;
@@ -7,6 +7,12 @@ export const nameOf = ({ name, address }: Server): string => name ?? address;
 /** What a program calls a server in its answers and logs. */
 export const nameIn = ({ names }: Preset, server: Server): string =>
   names === undefined ? server.address : nameOf(server);
+
+/** The same of the server at an index; empty where there is none. */
+export function nameAt({ preset, servers }: Placement, index: number): string {
+  const server = servers[index];
+  return server ? nameIn(preset, server) : '';
+}
 
 /** Whether a server takes keys. One of weight 0 is listed, but gets none, as in HAProxy. */
 export const isUp = ({ down, weight }: Server): boolean => down !== true && weight !== 0;

@@ -18,3 +18,7 @@ export const OPEN_ACL: readonly AclEntry[] = [
 export const CREATOR_ACL: readonly AclEntry[] = [
   { scheme: 'auth', id: '', permissions: ALL_PERMISSIONS },
 ];
+
+export function isAnyone({ scheme, id }: AclEntry): boolean {
+  return scheme === 'world' && id === 'anyone';
+}

@@ -35,3 +35,10 @@ export function sameStat(a: ZnodeStat | undefined, b: ZnodeStat | undefined): bo
     a.version === b.version
   );
 }
+
+type Versioned = Pick<ZnodeStat, 'czxid' | 'version'>;
+
+/** Whether both mean the same value of the same znode: `czxid` tells a znode from its successor. */
+export function sameVersion(a: Versioned, b: Versioned): boolean {
+  return a.czxid === b.czxid && a.version === b.version;
+}

@@ -7,7 +7,7 @@ import type { PlanInput } from '../../domain/capacity/plan/inputFields';
 import { plan } from '../../domain/capacity/plan/plan';
 import { planText } from '../../domain/capacity/plan/text';
 import { createPlacement } from '../../domain/placement/createPlacement';
-import { nameIn } from '../../domain/placement/members';
+import { nameAt } from '../../domain/placement/members';
 import { movement } from '../../domain/placement/movement';
 import { findDefinition, presets } from '../../domain/placement/presets';
 import type { Placement } from '../../domain/placement/types';
@@ -290,8 +290,3 @@ function placementOf(preset: string, list: unknown, options: Input['options'] = 
 
 const ownerOf = (placement: Placement, key: string): string | undefined =>
   nameAt(placement, placement.ownerOf(encodeUtf8(key)));
-
-function nameAt({ preset, servers }: Placement, index: number): string {
-  const server = servers[index];
-  return server ? nameIn(preset, server) : '';
-}

@@ -12,10 +12,6 @@ export function baseOf({ czxid, version }: Base): Base {
   return { czxid, version };
 }
 
-export function isSameBase(a: Base, b: Base): boolean {
-  return a.czxid === b.czxid && a.version === b.version;
-}
-
 /** The document that shows a znode, as far as the extension host has heard of it. */
 export interface OpenDocument {
   readonly isDirty: boolean;

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { equalBytes } from '../../domain/values/bytes';
 import type { ZPath } from '../../domain/znode/path';
-import type { ZnodeStat } from '../../domain/znode/stat';
+import { sameVersion, type ZnodeStat } from '../../domain/znode/stat';
 import { recordOverwrite, type UndoStore } from '../../zk/edit/undo';
 import { ZkError } from '../../zk/errors';
 import type { Session } from '../../zk/sessions';
 import type { UserInput } from '../userInput';
-import { baseOf, isSameBase, type Base } from './bases';
+import { baseOf, type Base } from './bases';
 import { recreate } from './recreate';
 
 /** What the server has now. */
@@ -65,7 +65,7 @@ export async function saveZnode(
     const now = baseOf(present.stat);
     const data = encode(present.data);
     if (equalBytes(present.data, data)) return { kind: 'same', stat: present.stat };
-    if (!agreed || !isSameBase(agreed, now)) {
+    if (!agreed || !sameVersion(agreed, now)) {
       const reason = changedText(path, present.stat, agreed);
       const decision = await askAboutConflict(session, reason, ports);
       if (decision !== 'overwrite') return { kind: decision ?? 'cancelled', reason };

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { csv } from '../../domain/csv';
 import { fairShares } from '../../domain/placement/balance';
-import { nameIn } from '../../domain/placement/members';
+import { nameAt } from '../../domain/placement/members';
 import { isSame, movement, movementByServer } from '../../domain/placement/movement';
 import { needlessMovement } from '../../domain/placement/needless';
 import { sameServers } from '../../domain/placement/sameServers';
@@ -56,7 +56,7 @@ export async function placementText(
   const rows = rowsOf(keys, pause, (key) => {
     const bytes = encodeUtf8(key);
     const replicas = replicasOf(input, bytes).join(' ');
-    return { key, server: serverOf(now, now.ownerOf(bytes)), replicas };
+    return { key, server: nameAt(now, now.ownerOf(bytes)), replicas };
   });
   return textOf({ preset: now.preset.id, options: now.options, servers }, 'keys', rows, format);
 }
@@ -79,7 +79,7 @@ export async function movesText(
     const bytes = encodeUtf8(key);
     const [from, to] = [now.ownerOf(bytes), after.ownerOf(bytes)];
     if (isSame(same, from, to)) return undefined;
-    return { key, from: serverOf(now, from), to: serverOf(after, to) };
+    return { key, from: nameAt(now, from), to: nameAt(after, to) };
   });
   const needless = needlessMovement(now, after, moved);
   const head = { preset: now.preset.id, options: now.options, moved, error, needless, servers };
@@ -133,11 +133,5 @@ function tableOf(rows: readonly Row[]): string {
 
 function replicasOf({ now, replicas = 1, distinctZones }: ExportInput, key: Uint8Array): string[] {
   if (replicas <= 1) return [];
-  return now.fallbacks(key, replicas - 1, distinctZones).map((server) => serverOf(now, server));
-}
-
-/** As `zkw place` names them. */
-function serverOf({ preset, servers }: Placement, index: number): string {
-  const server = servers[index];
-  return server ? nameIn(preset, server) : '';
+  return now.fallbacks(key, replicas - 1, distinctZones).map((server) => nameAt(now, server));
 }

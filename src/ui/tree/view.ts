@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { every } from '../../base/async';
 import { DisposableStore, type Disposable } from '../../base/disposable';
@@ -72,7 +73,7 @@ export class ClustersView implements Disposable {
       });
       // VS Code passes over a row that it has not fetched yet, as that of a new znode, or refuses it.
       await this.view.reveal(node, { select: true, focus }).then(undefined, () => undefined);
-      await new Promise((resolve) => setTimeout(resolve, REVEAL_MS));
+      await sleep(REVEAL_MS);
       listener.dispose();
       if (past.wasSelected || isIn(this.view.selection)) return;
     }
@@ -110,7 +111,7 @@ export class ClustersView implements Disposable {
     const options = { select: false, focus: false, expand: true };
     for (let attempt = 1; attempt <= REVEALS && !past.isExpanded; attempt++) {
       await this.view.reveal(node, options).then(undefined, () => undefined);
-      await new Promise((resolve) => setTimeout(resolve, REVEAL_MS));
+      await sleep(REVEAL_MS);
     }
     listener.dispose();
   }

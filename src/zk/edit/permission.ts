@@ -1,4 +1,4 @@
-import type { AclEntry } from '../../domain/znode/acl';
+import { isAnyone, type AclEntry } from '../../domain/znode/acl';
 import type { ZkReader } from '../client';
 import { ZkError } from '../errors';
 
@@ -48,10 +48,6 @@ export function isMasked(acl: readonly AclEntry[]): boolean {
 }
 
 const DECIDED_BY_NAME = new Set(['digest', 'sasl', 'x509', 'world']);
-
-function isAnyone({ scheme, id }: AclEntry): boolean {
-  return scheme === 'world' && id === 'anyone';
-}
 
 function isUser(me: Identity, scheme: string, id: string): boolean {
   if (me.scheme !== scheme) return false;

@@ -1,5 +1,5 @@
 import { isWithin, parentPath, type ZPath } from '../../domain/znode/path';
-import type { ZnodeStat } from '../../domain/znode/stat';
+import { sameVersion, type ZnodeStat } from '../../domain/znode/stat';
 import type { ZkReader } from '../client';
 import { isSameData } from '../engine/nullData';
 import { ZkError } from '../errors';
@@ -80,9 +80,9 @@ class Planner {
     const hasNewAcl = left.aversion !== undefined;
     if (!stat) return this.refuse(path, 'gone');
     if (stat === 'hidden') return this.refuse(path, 'changed');
-    if (isAs(lost.stat, stat) && (!hasNewAcl || stat.aversion === lost.stat.aversion)) {
+    if (sameVersion(lost.stat, stat) && (!hasNewAcl || stat.aversion === lost.stat.aversion)) {
       this.settled++;
-    } else if (!isAs(left, stat) || (hasNewAcl && stat.aversion !== left.aversion)) {
+    } else if (!sameVersion(left, stat) || (hasNewAcl && stat.aversion !== left.aversion)) {
       const isBack = !hasNewAcl && stat.czxid === left.czxid;
       if (isBack && (await this.hasData(path, lost.data))) this.settled++;
       else if (isBack && left.data && (await this.hasData(path, left.data))) {
@@ -118,7 +118,9 @@ class Planner {
     if (left.czxid !== INTENDED) {
       const { path, czxid, data } = left;
       // As it was made again: what came after was undone.
-      return isAs(left, stat) || (stat.czxid === czxid && !!data && this.hasData(path, data));
+      return (
+        sameVersion(left, stat) || (stat.czxid === czxid && !!data && this.hasData(path, data))
+      );
     }
     const isCopy = this.record.kind === 'copy' || this.record.kind === 'move';
     const [source, target] = (isCopy ? this.record.paths : undefined) ?? [];
@@ -203,13 +205,7 @@ class Planner {
   }
 }
 
-type Mark = Pick<ZnodeStat, 'czxid' | 'version'>;
-
-function isAs(a: Mark, b: Mark): boolean {
-  return a.czxid === b.czxid && a.version === b.version;
-}
-
 /** With its ACL: where no answer came, nobody knows who has changed it. */
 function isUntouched(before: ZnodeStat, now: ZnodeStat): boolean {
-  return isAs(before, now) && before.aversion === now.aversion;
+  return sameVersion(before, now) && before.aversion === now.aversion;
 }

@@ -1,3 +1,5 @@
+import { signed } from './words';
+
 /**
  * Fowler–Noll–Vo hashes. C programs on x86 read keys as signed `char`, so bytes from 0x80 up enter as
  * negative numbers (`…Signed`); Java clients hash UTF-16 units, which `units` in java.ts does.
@@ -7,8 +9,6 @@ const PRIME_32 = 0x01000193;
 /** Lower halves of the 64-bit constants: only the lower 32 bits of the result are used. */
 const OFFSET_64_LOW = 0x84222325;
 const PRIME_64_LOW = 0x1b3;
-
-const signed = (byte: number | undefined): number => ((byte ?? 0) << 24) >> 24;
 
 function fnv1(offset: number, prime: number) {
   return (bytes: Uint8Array, length: number): number => {

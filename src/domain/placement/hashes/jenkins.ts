@@ -1,7 +1,7 @@
+import { rotate } from './words';
+
 /** Jenkins' lookup3 `hashlittle` of bytes with initial value 13, as memcached clients call "jenkins". */
 const INITIAL = 13;
-
-const rotate = (value: number, by: number): number => (value << by) | (value >>> (32 - by));
 
 export function jenkins(bytes: Uint8Array, length: number): number {
   let a = (0xdeadbeef + length + INITIAL) | 0;

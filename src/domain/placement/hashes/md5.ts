@@ -1,3 +1,5 @@
+import { wordAt } from './words';
+
 /**
  * MD5 (RFC 1321) of short byte strings, as rings use it: millions of keys of one block each. The rounds
  * are written out, because that is what makes it fast; each step adds last what the step before has just
@@ -46,13 +48,7 @@ function digest(bytes: Uint8Array, length: number): void {
 function load(bytes: Uint8Array, from: number, to: number): void {
   let word = 0;
   let at = from;
-  for (; at + 4 <= to; at += 4) {
-    words[word++] =
-      (bytes[at] ?? 0) |
-      ((bytes[at + 1] ?? 0) << 8) |
-      ((bytes[at + 2] ?? 0) << 16) |
-      ((bytes[at + 3] ?? 0) << 24);
-  }
+  for (; at + 4 <= to; at += 4) words[word++] = wordAt(bytes, at);
   if (word === BLOCK / 4) return;
   let rest = 0;
   for (let shift = 0; at < to; at++, shift += 8) rest |= (bytes[at] ?? 0) << shift;

@@ -1,10 +1,6 @@
-/** MurmurHash2 (32 bit) and MurmurHash3 x86_32 of bytes, with the seeds that programs give them. */
+import { rotate, wordAt } from './words';
 
-const wordAt = (bytes: Uint8Array, at: number): number =>
-  (bytes[at] ?? 0) |
-  ((bytes[at + 1] ?? 0) << 8) |
-  ((bytes[at + 2] ?? 0) << 16) |
-  ((bytes[at + 3] ?? 0) << 24);
+/** MurmurHash2 (32 bit) and MurmurHash3 x86_32 of bytes, with the seeds that programs give them. */
 
 /** The last 1 to 3 bytes as a little-endian number. */
 function tail(bytes: Uint8Array, at: number, length: number): number {
@@ -12,8 +8,6 @@ function tail(bytes: Uint8Array, at: number, length: number): number {
   for (let i = length - 1; i >= at; i--) value = (value << 8) | (bytes[i] ?? 0);
   return value;
 }
-
-const rotate = (value: number, by: number): number => (value << by) | (value >>> (32 - by));
 
 export function murmur2(bytes: Uint8Array, length: number, seed: number): number {
   const m = 0x5bd1e995;

@@ -1,4 +1,5 @@
 import { add, multiply, rotateLeft, type Limbs } from './limbs';
+import { wordAt } from './words';
 
 /** 64-bit relatives of MurmurHash in 32-bit halves. */
 const hi = (x: Limbs): number => x[0] ?? 0;
@@ -9,12 +10,6 @@ const h = new Uint32Array(2);
 const g = new Uint32Array(2);
 const k = new Uint32Array(2);
 
-const word = (bytes: Uint8Array, at: number): number =>
-  (bytes[at] ?? 0) |
-  ((bytes[at + 1] ?? 0) << 8) |
-  ((bytes[at + 2] ?? 0) << 16) |
-  ((bytes[at + 3] ?? 0) << 24);
-
 const M64: readonly [number, number] = [0xc6a4a793, 0x5bd1e995];
 
 /** MurmurHash2-64A, seed below 2^32: Envoy's MURMUR_HASH_2 with seed 0xc70f6907. */
@@ -23,7 +18,7 @@ export function murmur2x64(bytes: Uint8Array, length: number, seed: number, out:
   h[1] = lo(h) ^ seed;
   let at = 0;
   for (; at + 8 <= length; at += 8) {
-    multiply(word(bytes, at + 4), word(bytes, at), M64[0], M64[1], k);
+    multiply(wordAt(bytes, at + 4), wordAt(bytes, at), M64[0], M64[1], k);
     foldBy47(k);
     multiply(hi(k), lo(k), M64[0], M64[1], k);
     h[0] = hi(h) ^ hi(k);
@@ -66,12 +61,12 @@ export function murmur3x64(
   g.fill(0);
   let at = 0;
   for (; at + 16 <= length; at += 16) {
-    mixFirst(word(bytes, at + 4), word(bytes, at));
+    mixFirst(wordAt(bytes, at + 4), wordAt(bytes, at));
     rotateLeft(hi(h), lo(h), 27, h);
     add(hi(h), lo(h), hi(g), lo(g), h);
     multiply(hi(h), lo(h), 0, 5, h);
     add(hi(h), lo(h), 0, 0x52dce729, h);
-    mixSecond(word(bytes, at + 12), word(bytes, at + 8));
+    mixSecond(wordAt(bytes, at + 12), wordAt(bytes, at + 8));
     rotateLeft(hi(g), lo(g), 31, g);
     add(hi(g), lo(g), hi(h), lo(h), g);
     multiply(hi(g), lo(g), 0, 5, g);

@@ -1,6 +1,6 @@
-/** Short hashes of C programs. Where `char` is signed on x86, bytes from 0x80 up count as negative. */
+import { rotate, signed } from './words';
 
-const signed = (byte: number | undefined): number => ((byte ?? 0) << 24) >> 24;
+/** Short hashes of C programs. Where `char` is signed on x86, bytes from 0x80 up count as negative. */
 
 /** Jenkins' one-at-a-time over signed bytes (twemproxy nc_one_at_a_time.c, libhashkit). */
 export function oneAtATime(bytes: Uint8Array, length: number): number {
@@ -62,8 +62,6 @@ export function djb2(bytes: Uint8Array, length: number): number {
   for (let i = 0; i < length; i++) hash = (Math.imul(hash, 33) + (bytes[i] ?? 0)) | 0;
   return hash >>> 0;
 }
-
-const rotate = (value: number, by: number): number => (value << by) | (value >>> (32 - by));
 
 /** HAProxy's wt6: two words that rotate by amounts taken from themselves. */
 export function wt6(bytes: Uint8Array, length: number): number {

@@ -1,4 +1,5 @@
 import { add, multiply, rotateLeft, type Limbs } from './limbs';
+import { wordAt } from './words';
 
 /** xxHash64 (XXH64, Collet's specification) in 32-bit halves; seeds are whole numbers below 2^32. */
 const P1 = [0x9e3779b1, 0x85ebca87] as const;
@@ -13,12 +14,6 @@ const h = new Uint32Array(2);
 const t = new Uint32Array(2);
 const lanes = [0, 0, 0, 0].map(() => new Uint32Array(2));
 const [v1, v2, v3, v4] = lanes as [Limbs, Limbs, Limbs, Limbs];
-
-const word = (bytes: Uint8Array, at: number): number =>
-  (bytes[at] ?? 0) |
-  ((bytes[at + 1] ?? 0) << 8) |
-  ((bytes[at + 2] ?? 0) << 16) |
-  ((bytes[at + 3] ?? 0) << 24);
 
 const hi = (x: Limbs): number => x[0] ?? 0;
 const lo = (x: Limbs): number => x[1] ?? 0;
@@ -49,7 +44,7 @@ export function xxHash64(bytes: Uint8Array, length: number, seed: number, out: L
   }
   add(hi(h), lo(h), 0, length, h);
   for (; at + 8 <= length; at += 8) {
-    const [upper, lower] = [word(bytes, at + 4), word(bytes, at)];
+    const [upper, lower] = [wordAt(bytes, at + 4), wordAt(bytes, at)];
     v1.fill(0);
     round(v1, upper, lower);
     xorInto(h, hi(v1), lo(v1));
@@ -58,7 +53,7 @@ export function xxHash64(bytes: Uint8Array, length: number, seed: number, out: L
     plus(h, P4);
   }
   if (at + 4 <= length) {
-    multiply(0, word(bytes, at), P1[0], P1[1], t);
+    multiply(0, wordAt(bytes, at), P1[0], P1[1], t);
     xorInto(h, hi(t), lo(t));
     turn(h, 23);
     times(h, P2);
@@ -85,7 +80,7 @@ function stripes(bytes: Uint8Array, length: number, seed: number): number {
   for (; at + 32 <= length; at += 32) {
     for (let lane = 0; lane < 4; lane++) {
       const start = at + lane * 8;
-      round(lanes[lane] ?? v1, word(bytes, start + 4), word(bytes, start));
+      round(lanes[lane] ?? v1, wordAt(bytes, start + 4), wordAt(bytes, start));
     }
   }
   h.fill(0);
