@@ -1,3 +1,4 @@
+import { escapeXml } from '../domain/escape';
 import type { Comparison, Drift } from '../domain/live/drift';
 import { parsePath } from '../domain/capacity/plan/paths';
 import { PlanPlaces } from '../domain/capacity/plan/places';
@@ -61,10 +62,6 @@ export function junitReport({ comparisons }: Drift, path: string): string {
   ].join('\n');
 }
 
-const ENTITIES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '"': '&quot;' };
-
 /** XML 1.0 has no control characters, not even escaped. */
 const xmlText = (text: string): string =>
-  text
-    .replace(/[\p{Cc}\p{Cs}\ufffe\uffff]/gu, ' ')
-    .replace(/[&<"]/g, (one) => ENTITIES[one] ?? one);
+  escapeXml(text.replace(/[\p{Cc}\p{Cs}\ufffe\uffff]/gu, ' '));

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { escapeMarkdown } from '../domain/escape';
 import {
   isSame,
   movement,
@@ -96,7 +97,7 @@ function markdownOf({ moved, needless, keyCount, servers }: Report): string {
 const percent = (part: number): string => `${(100 * part).toFixed(1)} %`;
 
 /** Text that Markdown shows as it is. */
-const plain = (text: string): string => singleLine(text).replace(/[\\`*_[\]<>|&~]/g, '\\$&');
+const plain = (text: string): string => escapeMarkdown(singleLine(text));
 
 async function moveKeys(
   before: Placement,

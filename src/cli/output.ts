@@ -1,14 +1,13 @@
-const escape = (character: string): string =>
-  `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+import { escapeUnit } from '../domain/escape';
 
 /** A name or title that somebody else has given, which must not begin a line of its own. */
-export const singleLine = (text: string): string => text.replace(/\p{Cc}/gu, escape);
+export const singleLine = (text: string): string => text.replace(/\p{Cc}/gu, escapeUnit);
 
 /**
  * Text of files and servers may hold control characters, which terminals obey. They are printed as
  * JSON escapes them, so that JSON stays what it is.
  */
-const harmless = (text: string): string => text.replace(/[^\P{Cc}\n\t]/gu, escape);
+const harmless = (text: string): string => text.replace(/[^\P{Cc}\n\t]/gu, escapeUnit);
 
 /** ECMAScript's `Date` ends here. */
 const LAST_DATE_MS = 8.64e15;

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import * as vscode from 'vscode';
+import { escapeXml } from '../domain/escape';
 import type { Texts } from '../domain/language';
 
 /** The bundled files of one page, the only folder that it may load from. */
@@ -40,10 +41,10 @@ export function showPage(
     <meta http-equiv="Content-Security-Policy" content="${policy}" />
     <meta name="viewport" content="width=device-width, initial-scale=1" />
     <link rel="stylesheet" href="${uriOf('main.css')}" />
-    <title>${escape(title)}</title>
+    <title>${escapeXml(title)}</title>
   </head>
   <body>
-    <main id="${page}" data-texts="${escape(JSON.stringify(texts))}"></main>
+    <main id="${page}" data-texts="${escapeXml(JSON.stringify(texts))}"></main>
     <script nonce="${nonce}" src="${uriOf('main.js')}"></script>
   </body>
 </html>`;
@@ -60,6 +61,3 @@ export function showTab(
   panel.iconPath = { light: icon('light'), dark: icon('dark') };
   showPage(panel.webview, extensionUri, page);
 }
-
-const escape = (text: string): string =>
-  text.replace(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`);

@@ -1,3 +1,5 @@
+import { escapeMarkdown, escapeUnit } from '../escape';
+
 const MAX_TEXT = 400;
 
 /** Any text without line breaks or other control characters, which would end a comment or string. */
@@ -30,17 +32,10 @@ export const reason = (text: string): string => `${REASON}${oneLine(text)}`;
 
 /** A string for YAML: JSON's are YAML's double-quoted ones. */
 export const yamlText = (text: string): string =>
-  JSON.stringify(singleLine(text)).replace(
-    /[\u007f-\uffff]/g,
-    (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+  JSON.stringify(singleLine(text)).replace(/[\u007f-\uffff]/g, escapeUnit);
 
 /** Text in Markdown that shows as it is. */
-export const markdownText = (text: string): string =>
-  oneLine(text)
-    .replace(/&/g, '&amp;')
-    .replace(/</g, '&lt;')
-    .replace(/[\\`*_{}[\]#|~!>]/g, '\\$&');
+export const markdownText = (text: string): string => escapeMarkdown(oneLine(text));
 
 /** A table in Markdown, of cells that are Markdown. */
 export const table = (head: readonly string[], rows: readonly (readonly string[])[]): string[] => [
