@@ -3,6 +3,7 @@ import type { InputChange } from '../../src/domain/capacity/plan/edit';
 import { parsePath } from '../../src/domain/capacity/plan/paths';
 import { initialOf, valueOf } from '../../src/domain/capacity/report/sentences';
 import type { ReportInput, ReportSentences } from '../../src/domain/capacity/report/types';
+import { significant } from '../../src/domain/numbers';
 import { element } from '../shared/dom';
 import { tell } from './api';
 
@@ -167,7 +168,7 @@ function drag(
   name.addEventListener('pointermove', (event) => {
     if (!start) return;
     const scaled = (start.value || 1) * 2 ** ((event.clientX - start.x) / DOUBLE);
-    const rounded = Number(scaled.toPrecision(2));
+    const rounded = significant(scaled, 2);
     value = Math.min(maximum, Math.max(minimum, whole ? Math.round(rounded) : rounded));
     on.attempt(value);
   });

@@ -8,6 +8,7 @@ import type {
   ReportDetails,
   ReportPlan,
 } from '../../src/domain/capacity/report/types';
+import { significant } from '../../src/domain/numbers';
 import type { ReportExam } from '../../src/protocol/report';
 import type { Disclosures } from '../shared/disclosure';
 import { element } from '../shared/dom';
@@ -161,7 +162,7 @@ function caseCard(
     `${holds ? '✓' : '!'} ${holds ? l10n.t('Goals are met') : l10n.t('Goals are not met')}`,
   );
   const rows = those.map(({ label, basis, before, after, factor }) => {
-    const times = factor === undefined ? '' : ` (×${Number(factor.toPrecision(3))})`;
+    const times = factor === undefined ? '' : ` (×${significant(factor)})`;
     const value = figures.derived({ label, basis, text: after + times, why: because });
     return [label, before, element('span', {}, value, ...change(factor, holds))];
   });

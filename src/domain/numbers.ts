@@ -3,15 +3,21 @@ import * as l10n from '@vscode/l10n';
 /** Units are SI; `1` is a ratio, a probability or a count. */
 export type Unit = '1' | 's' | '1/s' | 'h' | '1/h' | 'B' | 'B/s' | 'USD';
 
+export const MIB = 2 ** 20;
+export const GIB = 2 ** 30;
+
 /** An integer with its thousands in groups: `5,000`. */
 export function formatCount(count: number): string {
   return String(count).replace(/\B(?=(\d{3})+$)/g, ',');
 }
 
-/** Three significant digits, if no other number is asked for: `0.314`, `12,300`. */
+/** Rounded to three significant digits, if no other number is asked for. */
+export const significant = (value: number, digits = 3): number => Number(value.toPrecision(digits));
+
+/** The same as text: `0.314`, `12,300`. */
 export function short(value: number, digits = 3): string {
   if (!Number.isFinite(value)) return l10n.t('infinite');
-  const rounded = Number(value.toPrecision(digits));
+  const rounded = significant(value, digits);
   return Math.abs(rounded) >= 1e4 && Math.abs(rounded) < 1e15
     ? String(rounded).replace(/(?<!\.\d*)\B(?=(\d{3})+(?!\d))/g, ',')
     : String(rounded);
@@ -25,7 +31,7 @@ export function byteUnit(
   digits = 4,
 ): { readonly size: number; readonly name: string } {
   let at = 0;
-  const isLarge = (): boolean => Number((value / 1024 ** at).toPrecision(digits)) >= 1024;
+  const isLarge = (): boolean => significant(value / 1024 ** at, digits) >= 1024;
   while (at < BYTE_UNITS.length - 1 && isLarge()) at++;
   return { size: 1024 ** at, name: BYTE_UNITS[at] ?? '' };
 }

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { significant } from './numbers';
 
 /** A name of a unit, and how many of the kept unit it is. */
 type Unit = readonly [name: string, factor: number];
@@ -267,7 +268,7 @@ export function readings(text: string, measure: Measure): string[] {
 /** Decimal fractions and factors such as 0.01 have no exact binary form: 15 digits are right. */
 function product(number: number, factor: number): number {
   const exact = number * factor;
-  return factor === 1 || Number.isInteger(exact) ? exact : Number(exact.toPrecision(15));
+  return factor === 1 || Number.isInteger(exact) ? exact : significant(exact, 15);
 }
 
 /** The shortest text that `parseQuantity` reads as exactly this number. */

@@ -1,7 +1,7 @@
 import { SNAPSHOT_ENTRY } from '../capacity/ensemble/files';
 import { outstandingPerServer } from '../capacity/ensemble/limits';
 import { majority } from '../quorum';
-import { bytes, ms, short } from '../numbers';
+import { bytes, MIB, ms, short, significant } from '../numbers';
 import { because, heapMiB, isPlannedAlone, type PlanFacts } from './facts';
 
 /** Reality may exceed the planned load by half, and planned state by a fifth, before it is news. */
@@ -44,8 +44,6 @@ export function limitText({ unit, limit }: Pick<Band, 'unit' | 'limit'>): string
   }
 }
 
-const rounded = (value: number): number => Number(value.toPrecision(3));
-
 /** Rate of a counter of every server, and mean of a summary in milliseconds as seconds. */
 const rate = (counter: string): string => `rate(${counter}{SELECTOR}[5m])`;
 const mean = (summary: string): string =>
@@ -65,7 +63,7 @@ export function loadBands(facts: PlanFacts): Band[] {
       title: 'Writes per second',
       measure: `sum(${written})`,
       unit: 'reqps',
-      limit: rounded(writes),
+      limit: significant(writes),
       severity: 'warning',
       lasting: '15m',
       reason: `1.5 times the planned writes, at least ${LEAST_RATE}: ${because(facts, 'zooKeeper.writes')}`,
@@ -75,7 +73,7 @@ export function loadBands(facts: PlanFacts): Band[] {
       title: 'Reads per second, pings included',
       measure: `sum(${rate('readlatency_count')})`,
       unit: 'reqps',
-      limit: rounded(reads),
+      limit: significant(reads),
       severity: 'warning',
       lasting: '15m',
       reason: `1.5 times the planned reads with pings, at least ${LEAST_RATE}`,
@@ -85,7 +83,7 @@ export function loadBands(facts: PlanFacts): Band[] {
       title: 'Operations per second',
       measure: `sum(${rate('readlatency_count')}) + sum(${written})`,
       unit: 'reqps',
-      limit: rounded(input.ensemble.utilisationGoal * shape.capacity),
+      limit: significant(input.ensemble.utilisationGoal * shape.capacity),
       severity: 'critical',
       lasting: '5m',
       reason: `${input.ensemble.utilisationGoal} of the throughput: ${because(facts, 'ensemble.capacity')}`,
@@ -95,10 +93,10 @@ export function loadBands(facts: PlanFacts): Band[] {
       title: 'Mean time of a write',
       measure: `max(${mean('updatelatency')})`,
       unit: 's',
-      limit: rounded(input.ensemble.writeGoalMs / 1000),
+      limit: significant(input.ensemble.writeGoalMs / 1000),
       severity: 'warning',
       lasting: '10m',
-      reason: `the goal; the plan computes ${rounded(shape.write.total * 1000)} ms`,
+      reason: `the goal; the plan computes ${significant(shape.write.total * 1000)} ms`,
     },
     {
       id: 'Fsync',
@@ -106,10 +104,10 @@ export function loadBands(facts: PlanFacts): Band[] {
       measure: `max(${mean('fsynctime')})`,
       unit: 's',
       // Times are whole milliseconds: below two, half of them say nothing.
-      limit: rounded(Math.max(0.002, 1.5 * shape.fsync)),
+      limit: significant(Math.max(0.002, 1.5 * shape.fsync)),
       severity: 'warning',
       lasting: '10m',
-      reason: `1.5 times the planned ${rounded(shape.fsync * 1000)} ms, at least the 2 ms that can be measured`,
+      reason: `1.5 times the planned ${significant(shape.fsync * 1000)} ms, at least the 2 ms that can be measured`,
     },
     {
       id: 'Outstanding',
@@ -146,7 +144,7 @@ export function stateBands(facts: PlanFacts): Band[] {
     metric: string,
     planned: number,
     least: number,
-    text: (value: number) => string = (value) => String(rounded(value)),
+    text: (value: number) => string = (value) => String(significant(value)),
   ): Band => ({
     id,
     title,
@@ -161,7 +159,7 @@ export function stateBands(facts: PlanFacts): Band[] {
     state('Znodes', 'Znodes', 'znode_count', sizing.znodes, 1000),
     state('Watches', 'Watches of a server', 'watch_count', load.watches, 1000),
     {
-      ...state('DataSize', 'Paths and data', 'approximate_data_size', paths, 2 ** 20, bytes),
+      ...state('DataSize', 'Paths and data', 'approximate_data_size', paths, MIB, bytes),
       unit: 'bytes',
     },
     {
@@ -193,7 +191,7 @@ export function stateBands(facts: PlanFacts): Band[] {
       limit: 2,
       severity: 'warning',
       lasting: '1m',
-      reason: `the plan expects ${rounded(sizing.elections.perYear)} losses of the leader a year`,
+      reason: `the plan expects ${significant(sizing.elections.perYear)} losses of the leader a year`,
     },
     ...(voters === 1 ? [] : quorumBands(voters)),
   ];

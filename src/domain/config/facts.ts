@@ -2,7 +2,7 @@ import { evaluate, type Evaluation } from '../capacity/plan/evaluate';
 import type { PlanInput } from '../capacity/plan/inputFields';
 import { type Plan, planOf } from '../capacity/plan/plan';
 import { type Goal } from '../capacity/plan/report';
-import { bytes, short } from '../numbers';
+import { bytes, MIB, short } from '../numbers';
 import { isProblems, type Problem } from '../problem';
 
 /** A plan with all that was computed for it, for writers that need numbers and reasons. */
@@ -41,8 +41,6 @@ export function openFilesReason(facts: PlanFacts): string {
     : `below the ${short(missed.value, 6)} files that ${connections} connections at one server need ` +
         'while another is down: clients will be refused';
 }
-
-export const MIB = 2 ** 20;
 
 /** -Xmx in MiB by the plan, rounded up to 64. */
 export const plannedHeapMiB = ({ computed }: PlanFacts): number =>

@@ -1,7 +1,7 @@
 import { memoryFor } from '../capacity/ensemble/heap';
-import { bytes, short } from '../numbers';
+import { bytes, MIB, short } from '../numbers';
 import { block, piecesOf } from './blocks';
-import { because, heapMiB, MIB, missedGoal, plannedHeapMiB, type PlanFacts } from './facts';
+import { because, heapMiB, missedGoal, plannedHeapMiB, type PlanFacts } from './facts';
 import type { ConfigFile } from './file';
 import { reason } from './text';
 import { planLine } from './zooCfg';

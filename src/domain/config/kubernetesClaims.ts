@@ -1,8 +1,7 @@
-import { bytes } from '../numbers';
+import { bytes, GIB } from '../numbers';
 import type { PlanFacts } from './facts';
 import { reason } from './text';
 
-const GIB = 2 ** 30;
 const VOLUMES = ['data', 'datalog'] as const;
 const QUANTITY = /^\d{1,15}(?:\.\d{1,9})?(?:m|k|[KMGTPE]i?)?$/;
 

@@ -1,4 +1,5 @@
 import { csv, type CsvCell } from '../csv';
+import { significant } from '../numbers';
 import { CHART_UNITS, CHARTS } from './charts';
 import { type Row, type Rows, valueAt } from './rows';
 
@@ -33,5 +34,4 @@ export function csvOf(rows: Rows, events: readonly CsvEvent[]): string {
 
 const hasReads = (row: Row): boolean => !Number.isNaN(valueAt(row, CHARTS.indexOf('reads'), -1));
 
-const cell = (value: number): CsvCell =>
-  Number.isFinite(value) ? Number(value.toPrecision(9)) : '';
+const cell = (value: number): CsvCell => (Number.isFinite(value) ? significant(value, 9) : '');

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { CalibratedInput } from '../capacity/plan/document';
 import { hasUses, type PlanInput } from '../capacity/plan/inputFields';
 import { columnsOf, padded, wrapped } from '../columns';
-import { short } from '../numbers';
+import { short, significant } from '../numbers';
 import { consistency, type Consistency, type Observation, whole } from './observation';
 import {
   fsyncFromBatch,
@@ -94,9 +94,8 @@ function diagnose(seen: Observation): string | undefined {
   );
 }
 
-const rounded = (value: number): number => Number(value.toPrecision(3));
 /** Less than one a second is nothing to plan for. */
-const rate = (value: number): number => (value < 1 ? 0 : rounded(value));
+const rate = (value: number): number => (value < 1 ? 0 : significant(value));
 
 function parameters(
   input: PlanInput,
@@ -116,7 +115,7 @@ function parameters(
     'ensemble.fsyncMs',
     ensemble.fsyncMs,
     // Below a whole millisecond nobody tells how long it takes.
-    fsync === undefined || seen.fsyncMs === 0 ? undefined : rounded(fsync),
+    fsync === undefined || seen.fsyncMs === 0 ? undefined : significant(fsync),
     l10n.t(
       'mean fsync time of all servers over {0} s, plus half a millisecond that they do not count',
       seconds,

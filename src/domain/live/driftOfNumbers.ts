@@ -3,7 +3,7 @@ import { SNAPSHOT_ENTRY } from '../capacity/ensemble/files';
 import type { Evaluation } from '../capacity/plan/evaluate';
 import { fsyncOf } from '../capacity/plan/ensembleShape';
 import { hasUses, type PlanInput } from '../capacity/plan/inputFields';
-import { bytes, short } from '../numbers';
+import { bytes, MIB, short, significant } from '../numbers';
 import type { Comparison } from './drift';
 import type { Observation } from './observation';
 import { fsyncOfServers, modelAt, serverTime } from './residuals';
@@ -51,7 +51,7 @@ function compared(seen: Observation, amount: Amount): Comparison {
 
 /** Of a measured value, which may be unknown. */
 const rounded = (value: number | undefined): number | undefined =>
-  value === undefined ? undefined : Number(value.toPrecision(3));
+  value === undefined ? undefined : significant(value);
 const durationOf = ({ seconds }: Observation): string => `measured over ${short(seconds)} s`;
 
 /** The load; with “uses” it is theirs and no single input of the plan. */
@@ -139,7 +139,7 @@ export function driftOfState(
   /** Name, planned, seen, the least that is news, and the input where it has another name. */
   const states = [
     ['znodes', l10n.t('Znodes'), sizing.znodes, seen.znodes, 1000],
-    ['data', l10n.t('Paths and data'), pathsAndData, seen.dataBytes, 2 ** 20, 'dataBytes'],
+    ['data', l10n.t('Paths and data'), pathsAndData, seen.dataBytes, MIB, 'dataBytes'],
     ['watches', l10n.t('Watches'), load.watches, seen.watches, 1000],
     ['sessions', l10n.t('Sessions'), load.sessions, seen.sessions, LEAST_RATE],
     ['connections', busiest, sizing.connections, seen.connections, 2 * LEAST_RATE, 'sessions'],

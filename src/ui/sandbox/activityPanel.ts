@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Logger } from '../../base/logger';
 import { inEnglish } from '../../domain/language';
-import { formatCount, short } from '../../domain/numbers';
+import { formatCount, short, significant } from '../../domain/numbers';
 import type { FromDashboardPage } from '../../protocol/dashboard';
 import type { Activity } from '../../sandbox/dataFolder/activity';
 import { reportError } from '../commands';
@@ -61,7 +61,7 @@ async function inputsOf({ intervals, intervalMs, writes }: Activity, folder: Ope
     return [
       {
         field: 'ownLoad.writesPerSecond',
-        value: Number((most / seconds).toPrecision(3)),
+        value: significant(most / seconds),
         from: l10n.t(
           'the busiest {0} s among {1} writes in the log of {2}',
           short(seconds),

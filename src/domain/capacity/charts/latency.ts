@@ -1,3 +1,4 @@
+import { significant } from '../../numbers';
 import { writeLatency } from '../ensemble/writeLatency';
 import { writePath } from '../plan/ensembleShape';
 import type { Evaluation } from '../plan/evaluate';
@@ -67,4 +68,4 @@ export function poolLatency({ pool }: PlanInput, planned: Evaluation): CurveChar
   };
 }
 
-const percentileName = (p: number): string => `p${Number((100 * p).toPrecision(6))}`;
+const percentileName = (p: number): string => `p${significant(100 * p, 6)}`;

@@ -2,7 +2,8 @@ import { atLeast, binomial, type Counts, convolve } from './binomial';
 import { tolerated } from '../../quorum';
 
 /** A mean year of 365.25 days. */
-export const MINUTES_A_YEAR = 525_960;
+export const HOURS_A_YEAR = 8766;
+export const MINUTES_A_YEAR = 60 * HOURS_A_YEAR;
 
 /**
  * The probability that a majority is missing, with zones that fail as a whole: `layout` counts the voters of each zone, a zone is down

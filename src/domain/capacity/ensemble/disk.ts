@@ -1,3 +1,4 @@
+import { GIB } from '../../numbers';
 import type { EnsembleInput } from '../plan/inputFields';
 import type { ZooKeeperLoad } from '../scenarios/load';
 import { FILE_HEADER, logFileBytes } from './files';
@@ -8,7 +9,7 @@ const SAFETY = 1.3;
 /** So long nobody may notice that nothing is purged: a full disk ends the server. */
 const UNNOTICED_HOURS = 24;
 /** Smaller volumes save nothing, and those of clouds are slow. */
-const LEAST_BYTES = 10 * 2 ** 30;
+const LEAST_BYTES = 10 * GIB;
 
 /** Log and snapshot files of one server, with room for a day without purge and a burst. */
 export function disk(

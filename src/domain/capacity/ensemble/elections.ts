@@ -1,8 +1,6 @@
 import type { EnsembleInput } from '../plan/inputFields';
+import { HOURS_A_YEAR } from './availability';
 import type { Timeouts } from './timeouts';
-
-/** A mean year of 365.25 days. */
-const HOURS_A_YEAR = 8766;
 
 /**
  * The stall that each loss of the leader brings. Followers notice a process that died at once, a

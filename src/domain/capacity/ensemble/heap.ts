@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { short } from '../../numbers';
+import { GIB, MIB, short } from '../../numbers';
 import { problem } from '../../problem';
 import type { EnsembleInput } from '../plan/inputFields';
 import type { ZooKeeperLoad } from '../scenarios/load';
@@ -8,12 +8,10 @@ import type { ZnodeGroup } from './znodes';
 
 /** The formula is up to 5.3 % below what was measured (JDK 17, ZooKeeper 3.8.0). */
 const MEASURED_OVER_FORMULA = 1.06;
-const MIB = 2 ** 20;
 /** Above this the JVM gives up compressed references, and every object grows. */
-const LARGEST_HEAP = 32 * 1024 * MIB;
+const LARGEST_HEAP = 32 * GIB;
 /** ZooKeeper’s own scripts take 1000 MB. */
-const SMALLEST_HEAP = 1024 * MIB;
-const GIB = 1024 * MIB;
+const SMALLEST_HEAP = GIB;
 /** Of the memory of a server; the page cache and the rest of the process need the other part. */
 export const HEAP_SHARE = 0.75;
 const RESPONSE_CACHE_ENTRIES = 400;

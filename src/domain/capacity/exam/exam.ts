@@ -1,5 +1,5 @@
 import { problem, type Problem } from '../../problem';
-import type { Unit } from '../../numbers';
+import { significant, type Unit } from '../../numbers';
 import { choice, group, list, open, real, share, type ValueOf, whole } from '../plan/fields';
 import { readField } from '../plan/parse';
 
@@ -97,7 +97,7 @@ export function marked(promise: ExamPromise, measured: number, machine: Machine)
     ? measured >= predicted * (1 - part) - least
     : measured <= predicted * (1 + part) + least;
   const missed = isDisturbed(machine) ? 'unknown' : 'missed';
-  return { ...promise, measured: Number(measured.toPrecision(4)), mark: isKept ? 'kept' : missed };
+  return { ...promise, measured: significant(measured, 4), mark: isKept ? 'kept' : missed };
 }
 
 /** Reads a `*.zkexam.json`. */

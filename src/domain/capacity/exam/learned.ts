@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { percent } from '../../numbers';
+import { percent, significant } from '../../numbers';
 import { writeThroughput } from '../ensemble/throughput';
 import type { CalibratedInput } from '../plan/document';
 import type { Evaluation } from '../plan/evaluate';
@@ -36,7 +36,7 @@ export function learned(
     electionMs: 1000 * stall,
   } as const;
   return Object.entries(values).flatMap(([name, exact]) => {
-    const value = Number(exact.toPrecision(3));
+    const value = significant(exact);
     const was = ensemble[name as keyof typeof values];
     return value > 0 && value !== was
       ? [{ field: `ensemble.${name}`, value, was, from, doubt }]

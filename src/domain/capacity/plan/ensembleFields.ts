@@ -1,11 +1,10 @@
 import * as l10n from '@vscode/l10n';
+import { GIB, MIB } from '../../numbers';
 import { DEFAULT_MAX_BUFFER } from '../ensemble/limits';
 import { DISKS, HARDWARE } from '../ensemble/presets';
 import { MOST_VOTERS } from '../../quorum';
 import { choice, count, flag, group, open, part, real, share, whole } from './fields';
 
-const MIB = 2 ** 20;
-const GIB = 2 ** 30;
 /** Slower disks and networks (1 MB/s, 1 Mbit/s) carry no ensemble. */
 const LEAST_DISK_RATE = 1e6;
 const LEAST_NETWORK_RATE = 125_000;

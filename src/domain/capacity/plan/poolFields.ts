@@ -1,9 +1,8 @@
 import * as l10n from '@vscode/l10n';
+import { GIB, MIB } from '../../numbers';
 import { presets } from '../../placement/presets';
 import { choice, count, flag, group, list, part, real, share, whole } from './fields';
 
-const MIB = 2 ** 20;
-const GIB = 2 ** 30;
 /** Less memory or disk than this is a number without its unit. */
 const LEAST_STORAGE = 16 * MIB;
 

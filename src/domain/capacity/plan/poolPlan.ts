@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { HOURS_A_YEAR } from '../ensemble/availability';
 import { movedByModulo, movedByRing } from '../queueing/misconceptions';
 import { findPreset } from '../../placement/presets';
 import { isProblems, type Problem } from '../../problem';
@@ -9,7 +10,7 @@ import { EXACT } from '../result';
 import type { Demand } from '../scenarios/demand';
 import { type PlanInput, type PoolInput, poolUse } from './inputFields';
 import { about, AT_MOST, type Report } from './report';
-import { ms, percent, short } from '../../numbers';
+import { GIB, ms, percent, short } from '../../numbers';
 
 /** Sizes the pool that a use needs; undefined when it needs none. */
 export function choosePool(
@@ -34,7 +35,6 @@ export function choosePool(
   }));
 }
 
-const GIB = 2 ** 30;
 const server = (requestsPerSecond: number, memoryBytes: number, diskBytes: number) => ({
   name: 'server',
   requestsPerSecond,
@@ -230,7 +230,7 @@ function reportChange({ pool }: PlanInput, servers: number, lambda: number, repo
     });
 }
 
-const SECONDS_A_MONTH = (365.25 / 12) * 86_400;
+const SECONDS_A_MONTH = (HOURS_A_YEAR / 12) * 3600;
 
 function reportCost({ type, size, load, costPerMonth }: Choice, report: Report): void {
   if (type.pricePerMonth === 0) return;

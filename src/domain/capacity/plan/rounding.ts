@@ -1,3 +1,5 @@
+import { significant } from '../../numbers';
+
 const DIGITS = 6;
 
 /**
@@ -16,7 +18,7 @@ export function wholeUp(value: number): number {
 
 function roundAny(value: unknown): unknown {
   if (typeof value === 'number') {
-    return Number.isFinite(value) ? Number(value.toPrecision(DIGITS)) : null;
+    return Number.isFinite(value) ? significant(value, DIGITS) : null;
   }
   if (Array.isArray(value)) return value.map(roundAny);
   if (typeof value !== 'object' || value === null) return value;

@@ -3,10 +3,8 @@ import { HEAP_SHARE, memoryFor } from '../ensemble/heap';
 import type { ZooKeeperLoad } from '../scenarios/load';
 import type { EnsembleSizing } from './ensembleSizing';
 import type { EnsembleInput } from './inputFields';
-import { bytes, ms, short } from '../../numbers';
+import { bytes, GIB, ms, short } from '../../numbers';
 import { about, type Report } from './report';
-
-const GIB = 2 ** 30;
 
 /** Memory, disk, network, limits and timeouts. */
 export function reportSizing(

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { HOURS_A_YEAR } from '../ensemble/availability';
 import { type Goal } from '../plan/report';
 import { percent, short, longTime, valueText } from '../../numbers';
 import { goalTexts, isYearly, type TextOf } from '../plan/text';
@@ -31,5 +32,3 @@ export const figureText: TextOf = (name, value, unit, digits) => {
   if (name === 'ensemble.leaderServes') return value === 1 ? l10n.t('yes') : l10n.t('no');
   return valueText(value, unit, digits);
 };
-
-const HOURS_A_YEAR = 8766;
