@@ -8,7 +8,7 @@ import type {
   ReportDetails,
   ReportPlan,
 } from '../../src/domain/capacity/report/types';
-import { significant } from '../../src/domain/numbers';
+import { signedPercent, significant } from '../../src/domain/numbers';
 import type { ReportExam } from '../../src/protocol/report';
 import type { Disclosures } from '../shared/disclosure';
 import { element } from '../shared/dom';
@@ -212,7 +212,7 @@ function adviceItem(one: ReportAdvice, figures: Figures): HTMLLIElement {
   bar.style.width = `${100 * Math.max(0, Math.min(1, gain))}%`;
   const track = element('span', { className: 'track' }, bar);
   track.setAttribute('aria-hidden', 'true');
-  const percent = `−${Math.round(100 * gain)} %`;
+  const percent = signedPercent(-gain);
   return element(
     'li',
     {},

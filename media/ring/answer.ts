@@ -1,10 +1,10 @@
-import { formatCount } from '../../src/domain/numbers';
+import { fixedPercent, formatCount } from '../../src/domain/numbers';
 import { imbalanceQuantile } from '../../src/domain/placement/balance';
 import type { Warning } from '../../src/domain/placement/types';
 import type { RingStrings } from '../../src/domain/ring/strings';
 import type { RingSnapshot } from '../../src/protocol/ring';
 import { fill } from '../shared/text';
-import { percent, times } from './numbers';
+import { times } from './numbers';
 import type { Part, Parts } from './parts';
 import type { KeySummary } from './placerMessages';
 
@@ -32,7 +32,12 @@ export function partAnswer(strings: RingStrings, { keys }: Parts, part: Part): A
   const what = keys > 0 ? fill(strings.ofKeys, formatCount(keys)) : strings.ofSpace;
   if (fair === 0) {
     const lines = [what, strings.takesNoKeys];
-    return { title, figure: percent(after), lines, sentence: `${label}: ${strings.takesNoKeys}` };
+    return {
+      title,
+      figure: fixedPercent(after),
+      lines,
+      sentence: `${label}: ${strings.takesNoKeys}`,
+    };
   }
   const verdict = strings[`verdict_${verdictOf(part)}`];
   const sentence = fill(strings.hasShare, label, times(ratio), what, verdict);
@@ -52,21 +57,21 @@ function verdictOf({
 function moveAnswer(snapshot: RingSnapshot, { moved, keys, all }: Parts, fullest: Part): Answer {
   const { strings, after, preset, choices } = snapshot;
   const what = keys > 0 ? fill(strings.keysMove, formatCount(keys)) : strings.spaceMoves;
-  const error = keys === 0 && after && after.error > 0 ? ` ± ${percent(after.error)}` : '';
+  const error = keys === 0 && after && after.error > 0 ? ` ± ${fixedPercent(after.error)}` : '';
   // Who gains and loses at once could have kept something.
   const swapped = all.reduce((sum, { gain, loss }) => sum + Math.min(gain, loss), 0);
   const isSame = (choices.whatIf.preset ?? preset) === preset;
   const needless = after?.needless
-    ? [fill(strings.needlessly, percent(after.needless.share))]
+    ? [fill(strings.needlessly, fixedPercent(after.needless.share))]
     : isSame && moved > 0 && swapped < 0.001
       ? [strings.hadTo]
       : [];
   const then = fill(strings.fullestThen, fullest.name, times(fullest.ratio));
   return {
     title: '',
-    figure: percent(moved),
+    figure: fixedPercent(moved),
     lines: [what, ...needless, then],
-    sentence: [`${percent(moved)}${error} ${what}`, ...needless, then].join(' · '),
+    sentence: [`${fixedPercent(moved)}${error} ${what}`, ...needless, then].join(' · '),
   };
 }
 

@@ -1,10 +1,10 @@
-import { formatCount } from '../../src/domain/numbers';
+import { fixedPercent, formatCount } from '../../src/domain/numbers';
 import type { RingStrings } from '../../src/domain/ring/strings';
 import type { RingComparison, RingSnapshot, RingStrategy } from '../../src/protocol/ring';
 import { element, setText } from '../shared/dom';
 import { table } from '../shared/table';
 import { fill } from '../shared/text';
-import { percent, times } from './numbers';
+import { times } from './numbers';
 
 /** All strategies on the same servers and keys: one table. */
 export class ComparePanel {
@@ -88,7 +88,8 @@ function rowOf(
     element('span', { className: 'note' }, notes),
   );
   if (problem !== undefined) return [name, problem, '', '', '', ''];
-  const moves = (part: number | undefined): string => (part === undefined ? '–' : percent(part));
+  const moves = (part: number | undefined): string =>
+    part === undefined ? '–' : fixedPercent(part);
   const changes = [isCurrent ? undefined : switchMoves, joinMoves, leaveMoves].map(moves);
   return [name, times(maxOverMean), ...changes, `O(${lookup})`];
 }

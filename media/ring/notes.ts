@@ -1,8 +1,8 @@
 import { select } from 'd3';
+import { fixedPercent } from '../../src/domain/numbers';
 import type { RingEvent, RingSnapshot } from '../../src/protocol/ring';
 import { element, setText } from '../shared/dom';
 import { fill } from '../shared/text';
-import { percent } from './numbers';
 
 /** Title and message, and what is said in lists: warnings, problems, events. */
 export class Notes {
@@ -40,7 +40,7 @@ export class Notes {
       const clock = new Date(time).toLocaleTimeString();
       if (moved === undefined) return `${clock} ${text}`;
       const what = of === 'keys' ? strings.keysOfEventMoved : strings.moved;
-      return `${clock} ${text}, ${fill(what, percent(moved))}`;
+      return `${clock} ${text}, ${fill(what, fixedPercent(moved))}`;
     };
     select(this.eventList)
       .selectAll<HTMLLIElement, RingEvent>('li')

@@ -1,9 +1,9 @@
 import { ascending, descending, select } from 'd3';
-import { formatCount } from '../../src/domain/numbers';
+import { fixedPercent, formatCount } from '../../src/domain/numbers';
 import type { RingServer, RingSnapshot } from '../../src/protocol/ring';
 import { element, labelled, setText } from '../shared/dom';
 import { fill } from '../shared/text';
-import { percent, times } from './numbers';
+import { times } from './numbers';
 import type { Part, Parts } from './parts';
 import type { KeySummary } from './placerMessages';
 import { isTried } from './tried';
@@ -181,7 +181,7 @@ function columnsOf({ snapshot, parts, keys }: ServerTableInput): SortableColumn[
       value: ({ server }) => of(server),
     };
   };
-  const moved = (sign: string) => (part: number) => (part === 0 ? '' : sign + percent(part));
+  const moved = (sign: string) => (part: number) => (part === 0 ? '' : sign + fixedPercent(part));
   const hasKeys = parts.keys > 0;
   const columns: (SortableColumn | false)[] = [
     {
@@ -191,7 +191,7 @@ function columnsOf({ snapshot, parts, keys }: ServerTableInput): SortableColumn[
     },
     number(
       hasKeys ? strings.keyShare : strings.share,
-      percent,
+      fixedPercent,
       ({ now }) => now,
       (one) => one.after,
     ),
@@ -207,14 +207,14 @@ function columnsOf({ snapshot, parts, keys }: ServerTableInput): SortableColumn[
     some(({ utilisation }) => utilisation !== undefined) &&
       number(
         strings.utilisation,
-        (part) => percent(part),
+        fixedPercent,
         ({ server }) => server.utilisation,
         ({ server }) => server.after?.utilisation,
       ),
     some(({ load }) => load !== undefined) &&
       number(
         strings.load,
-        percent,
+        fixedPercent,
         ({ server }) => server.load,
         ({ server }) => server.after?.load,
       ),
@@ -231,7 +231,7 @@ function columnsOf({ snapshot, parts, keys }: ServerTableInput): SortableColumn[
     hasKeys &&
       number(
         strings.hashSpace,
-        percent,
+        fixedPercent,
         ({ server }) => server.share,
         ({ server }) => server.after?.share,
       ),

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { escapeMarkdown } from '../domain/escape';
+import { fixedPercent } from '../domain/numbers';
 import {
   isSame,
   movement,
@@ -62,7 +63,9 @@ export async function printMovement(
   } else await write(markdown ? markdownOf(report) : textOf(report));
   const part = keyCount ? keyCount.movedKeys / Math.max(1, keyCount.keys) : moved;
   if (limit === undefined || part <= limit) return 0;
-  complain(l10n.t('{0} would move, more than the limit of {1}', percent(part), percent(limit)));
+  complain(
+    l10n.t('{0} would move, more than the limit of {1}', fixedPercent(part), fixedPercent(limit)),
+  );
   return FAILED;
 }
 
@@ -83,18 +86,17 @@ function textOf({ moved, error, needless, keyCount, servers }: Report): string {
 function markdownOf({ moved, needless, keyCount, servers }: Report): string {
   const rows = servers.filter(({ gains, loses }) => gains > 0 || loses > 0);
   const lines = [
-    `**${percent(moved)} of all keys move${needless ? `, ${percent(needless.share)} needlessly` : ''}.**`,
+    `**${fixedPercent(moved)} of all keys move${needless ? `, ${fixedPercent(needless.share)} needlessly` : ''}.**`,
     ...(keyCount ? [`Of ${keyCount.keys} keys these are ${keyCount.movedKeys}.`] : []),
     ...(needless ? ['', plain(`${needless.cause} ${needless.fix}`)] : []),
     ...(rows.length > 0 ? ['', '| server | gains | loses |', '| --- | ---: | ---: |'] : []),
     ...rows.map(
-      ({ name, gains, loses }) => `| ${plain(name)} | ${percent(gains)} | ${percent(loses)} |`,
+      ({ name, gains, loses }) =>
+        `| ${plain(name)} | ${fixedPercent(gains)} | ${fixedPercent(loses)} |`,
     ),
   ];
   return `${lines.join('\n')}\n`;
 }
-
-const percent = (part: number): string => `${(100 * part).toFixed(1)} %`;
 
 /** Text that Markdown shows as it is. */
 const plain = (text: string): string => escapeMarkdown(singleLine(text));

@@ -49,6 +49,23 @@ export function bytes(value: number, digits = 3): string {
 export const percent = (ratio: number, digits?: number): string =>
   `${short(100 * ratio, digits)} %`;
 
+/** The same without decimals: `36 %`. */
+export const wholePercent = (ratio: number): string => `${Math.round(100 * ratio)} %`;
+
+/** How much more or less: `+36 %`, `−12 %`. */
+export const signedPercent = (ratio: number): string =>
+  `${ratio < 0 ? '−' : '+'}${wholePercent(Math.abs(ratio))}`;
+
+/** Smaller parts, in percent, are what rounding leaves. */
+const NOTHING = 0.0001;
+
+/** A part of 1 for columns, with one decimal, and more of small parts: `20.0 %`, `0.046 %`. */
+export function fixedPercent(ratio: number): string {
+  const size = Math.abs(100 * ratio);
+  if (size > 0 && size < NOTHING) return '≈ 0 %';
+  return `${ratio < 0 ? '−' : ''}${size > 0 && size < 1 ? short(size, 2) : size.toFixed(1)} %`;
+}
+
 /** Seconds as milliseconds. */
 export const ms = (seconds: number): string => `${short(1000 * seconds)} ms`;
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { bytes, formatCount, fullText, measuredText } from '../../src/domain/numbers';
+import { bytes, fixedPercent, formatCount, fullText, measuredText } from '../../src/domain/numbers';
 import { parseWhole, QUOTA, TTL } from '../../src/domain/quantity';
 
 it.each([
@@ -79,4 +79,19 @@ it('values are short under a chart, and in full in the table', () => {
   expect([measuredText(0, 's'), fullText(0.0021, 's'), fullText(1.25, '1')]).toEqual([
     ...['< 1 ms', '2.1 ms', '1.25'],
   ]);
+});
+
+describe('a part in percent', () => {
+  it.each([
+    [0, '0.0 %'],
+    [1 / 3, '33.3 %'],
+    [0.001, '0.1 %'],
+    [0.000_456, '0.046 %'],
+    [-0.000_456, '−0.046 %'],
+    [0.000_002, '0.0002 %'],
+    [2.6e-9, '≈ 0 %'],
+    [-2.6e-9, '≈ 0 %'],
+  ])('%f', (part, text) => {
+    expect(fixedPercent(part)).toBe(text);
+  });
 });

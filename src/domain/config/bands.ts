@@ -1,7 +1,7 @@
 import { SNAPSHOT_ENTRY } from '../capacity/ensemble/files';
 import { outstandingPerServer } from '../capacity/ensemble/limits';
 import { majority } from '../quorum';
-import { bytes, MIB, ms, short, significant } from '../numbers';
+import { bytes, MIB, ms, percent, short, significant } from '../numbers';
 import { because, heapMiB, isPlannedAlone, type PlanFacts } from './facts';
 
 /** Reality may exceed the planned load by half, and planned state by a fifth, before it is news. */
@@ -38,7 +38,7 @@ export function limitText({ unit, limit }: Pick<Band, 'unit' | 'limit'>): string
     case 'bytes':
       return bytes(limit);
     case 'percentunit':
-      return `${short(100 * limit)} %`;
+      return percent(limit);
     case 'short':
       return short(limit, 6);
   }

@@ -3,7 +3,7 @@ import { NO_LOAD } from '../capacity/scenarios/load';
 import { isProblems } from '../problem';
 import { type EnsembleShape, fsyncOf, shapeEnsemble } from '../capacity/plan/ensembleShape';
 import type { EnsembleInput } from '../capacity/plan/inputFields';
-import { short } from '../numbers';
+import { short, signedPercent } from '../numbers';
 import type { Observation } from './observation';
 
 /** What the model says at the observed load beside what the servers say. */
@@ -116,7 +116,7 @@ export function residualText(residual: Residual): string {
       most,
     );
   }
-  const off = best > 0 ? ` (${signed(observed / best - 1)})` : '';
+  const off = best > 0 ? ` (${signedPercent(observed / best - 1)})` : '';
   const told = `${value(observed)}${off}`;
   return calibrated === undefined || planned === undefined || same(calibrated, planned)
     ? l10n.t('{0}: model says {1}, server says {2}', title, value(best), told)
@@ -130,11 +130,6 @@ export function residualText(residual: Residual): string {
 }
 
 const same = (a: number, b: number): boolean => short(a) === short(b);
-
-/** `+36 %`, `−12 %` */
-function signed(share: number): string {
-  return `${share < 0 ? '−' : '+'}${Math.round(Math.abs(100 * share))} %`;
-}
 
 /**
  * The fsync that would explain the batches, in milliseconds: x + e^(−x) = n·(1 − λa) solved for

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { wholePercent } from '../numbers';
 import { isUp } from './members';
 import type { PlacedKeys } from './placement';
 import type { Warning } from './types';
@@ -47,7 +48,7 @@ export function warningsFor(placement: PlacedKeys): Warning[] {
       l10n.t(
         'Only {0} points per server: shares differ by about {1}.',
         Math.round(mean),
-        percent(mean, preset.picture),
+        wholePercent(spreadOf(mean, preset.picture)),
       ),
     );
   }
@@ -89,7 +90,6 @@ export function warningsFor(placement: PlacedKeys): Warning[] {
 }
 
 /** The expected coefficient of variation: 1/√v, and 1/√(2v) where the nearest point wins. */
-function percent(points: number, picture: string): string {
-  const spread = 1 / Math.sqrt(picture === 'nearestRing' ? 2 * points : points);
-  return `${Math.round(100 * spread)} %`;
+function spreadOf(points: number, picture: string): number {
+  return 1 / Math.sqrt(picture === 'nearestRing' ? 2 * points : points);
 }

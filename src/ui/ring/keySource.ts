@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
 import type { Disposable } from '../../base/disposable';
+import { formatCount } from '../../domain/numbers';
 import type { RingKeySource } from '../../domain/ring/choices';
 import { patternKeys } from '../../domain/ring/keyPattern';
 import { decodeUtf8, encodeUtf8 } from '../../domain/textCoding';
@@ -132,10 +133,5 @@ function fromLines(lines: readonly string[], label: string): LoadedKeys {
 
 function cutMessage(used: number, total: number): string {
   if (used === total) return '';
-  const format = new Intl.NumberFormat('en');
-  return l10n.t(
-    'Only the first {0} of {1} keys are used.',
-    format.format(used),
-    format.format(total),
-  );
+  return l10n.t('Only the first {0} of {1} keys are used.', formatCount(used), formatCount(total));
 }

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { ms, percent, short, valueText } from '../../numbers';
+import { ms, percent, short, signedPercent, valueText } from '../../numbers';
 import { type Exam, type ExamPromise, type PromiseName, UNITS } from './exam';
 
 /** One promise as people read it. */
@@ -40,14 +40,14 @@ export function examRows({ promises, load }: Exam): ExamRow[] {
     const text = (value: number, isKnown = value > 0): string =>
       isKnown ? valueText(value, UNITS[name]) : '–';
     const isOff = measured > 0 && predicted > 0 && name !== 'failures';
-    const off = Math.round(100 * (measured / predicted - 1));
+    const off = signedPercent(measured / predicted - 1);
     return {
       mark,
       label: labels[name],
       planned: text(planned),
       predicted: text(predicted),
       measured: text(measured, measured > 0 || mark !== 'unknown'),
-      outcome: isOff ? `${outcomes[mark]} (${off > 0 ? '+' : ''}${off} %)` : outcomes[mark],
+      outcome: isOff ? `${outcomes[mark]} (${off})` : outcomes[mark],
     };
   });
 }
