@@ -37,7 +37,7 @@ export class Notes {
     this.eventList.classList.toggle('hidden', events.length === 0);
     setText(this.noEvents, events.length === 0 ? strings.noEvents : '');
     const textOf = ({ time, text, moved, of }: RingEvent): string => {
-      const clock = new Date(time).toLocaleTimeString();
+      const clock = new Date(time).toLocaleTimeString(document.documentElement.lang);
       if (moved === undefined) return `${clock} ${text}`;
       const what = of === 'keys' ? strings.keysOfEventMoved : strings.moved;
       return `${clock} ${text}, ${fill(what, fixedPercent(moved))}`;

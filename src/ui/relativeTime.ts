@@ -8,7 +8,15 @@ export function describeTime(ms: number): string {
   });
 }
 
-/** Date and time to the minute, for rows. */
+/** Date and time to the minute, for titles. */
+export function describeMinute(ms: number): string {
+  return new Date(ms).toLocaleString(vscode.env.language, {
+    dateStyle: 'medium',
+    timeStyle: 'short',
+  });
+}
+
+/** The same in few characters, for rows. */
 export function describeShortly(ms: number): string {
   return new Date(ms).toLocaleString(vscode.env.language, {
     dateStyle: 'short',

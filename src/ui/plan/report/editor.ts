@@ -13,6 +13,7 @@ import type {
 } from '../../../protocol/report';
 import { reportError } from '../../commands';
 import { PlanCommands } from '../../contributions';
+import { describeMinute } from '../../relativeTime';
 import { showPage } from '../../webviewPage';
 import type { Comparisons } from '../live/comparisons';
 import { measuredEdit } from '../live/planDocument';
@@ -136,10 +137,7 @@ export class PlanEditor {
   private differences(): ReportDifferences | undefined {
     const compared = this.ports.comparisons.get(this.key);
     if (!compared) return undefined;
-    const when = new Date(compared.live.sample.at).toLocaleString(vscode.env.language, {
-      dateStyle: 'medium',
-      timeStyle: 'short',
-    });
+    const when = describeMinute(compared.live.sample.at);
     const items = this.differing().map(({ name, message, fix }) => ({
       name,
       message,

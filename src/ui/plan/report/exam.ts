@@ -12,6 +12,7 @@ import { isProblems } from '../../../domain/problem';
 import type { ReportCurves } from '../../../domain/capacity/report/types';
 import type { ReportExam } from '../../../protocol/report';
 import { plainText } from '../../plainText';
+import { describeMinute } from '../../relativeTime';
 
 const MOST_BYTES = 1_000_000;
 
@@ -34,10 +35,7 @@ export async function newestExam(plan: vscode.Uri): Promise<ReportExam | undefin
 }
 
 function reportOf(exam: Exam): ReportExam {
-  const when = new Date(exam.at).toLocaleString(vscode.env.language, {
-    dateStyle: 'medium',
-    timeStyle: 'short',
-  });
+  const when = describeMinute(Date.parse(exam.at));
   return {
     title: l10n.t('Exam, {0}', when),
     summary: plainText(examSummary(exam)),
