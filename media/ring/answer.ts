@@ -1,3 +1,4 @@
+import { sumOf } from '../../src/domain/math/arithmetic';
 import { fixedPercent, formatCount } from '../../src/domain/numbers';
 import { imbalanceQuantile } from '../../src/domain/placement/balance';
 import type { Warning } from '../../src/domain/placement/types';
@@ -59,7 +60,7 @@ function moveAnswer(snapshot: RingSnapshot, { moved, keys, all }: Parts, fullest
   const what = keys > 0 ? fill(strings.keysMove, formatCount(keys)) : strings.spaceMoves;
   const error = keys === 0 && after && after.error > 0 ? ` ± ${fixedPercent(after.error)}` : '';
   // Who gains and loses at once could have kept something.
-  const swapped = all.reduce((sum, { gain, loss }) => sum + Math.min(gain, loss), 0);
+  const swapped = sumOf(all, ({ gain, loss }) => Math.min(gain, loss));
   const isSame = (choices.whatIf.preset ?? preset) === preset;
   const needless = after?.needless
     ? [fill(strings.needlessly, fixedPercent(after.needless.share))]

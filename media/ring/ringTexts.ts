@@ -1,4 +1,5 @@
 import { max, type Selection } from 'd3';
+import { sumOf } from '../../src/domain/math/arithmetic';
 import { shorten } from '../../src/domain/znode/displayName';
 import type { Answer } from './answer';
 import { placeLabels } from './labels';
@@ -84,7 +85,7 @@ export function drawAnswer(layer: Layer, answer: Answer | undefined, radius: num
           .map((text) => ({ name: 'line', text, height: 18 })),
       ].filter(({ text }) => text !== '')
     : [];
-  let y = -lines.reduce((sum, { height }) => sum + height, 0) / 2;
+  let y = -sumOf(lines, ({ height }) => height) / 2;
   layer
     .selectAll('text')
     .data(lines)

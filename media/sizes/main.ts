@@ -1,4 +1,5 @@
 import { hierarchy, treemap, type HierarchyRectangularNode } from 'd3';
+import { sumOf } from '../../src/domain/math/arithmetic';
 import { bytes as formatBytes, formatCount } from '../../src/domain/numbers';
 import type { SizeStrings } from '../../src/domain/subtreeStrings';
 import type { FromSizesPage, SizeNode, ToSizesPage } from '../../src/protocol/sizes';
@@ -106,7 +107,7 @@ function picture(at: SizeNode, strings: SizeStrings): HTMLElement {
 
 /** The data of the znode itself, and children too small to be told. */
 function restOf({ path, children, ...node }: SizeNode): SizeNode {
-  const rest = (by: Area): number => node[by] - children.reduce((sum, child) => sum + child[by], 0);
+  const rest = (by: Area): number => node[by] - sumOf(children, (child) => child[by]);
   const sums = { bytes: rest('bytes'), znodes: rest('znodes') };
   return { ...node, ...sums, path, name: '…', children: [] };
 }

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { parsePlan } from '../domain/capacity/plan/document';
 import type { ZooKeeperLoad } from '../domain/capacity/scenarios/load';
 import { planFacts } from '../domain/config/facts';
+import { sumOf } from '../domain/math/arithmetic';
 import { isProblems } from '../domain/problem';
 import { BYTES, COUNT, type Measure, parseQuantity, PER_SECOND, SECONDS } from '../domain/quantity';
 import type { LoadRates } from '../zk/load/generator';
@@ -68,10 +69,7 @@ export async function loadInput(values: LoadValues, pathBytes: number): Promise<
 
   const groups = planned?.znodes ?? [];
   const countOf = (isEphemeral: boolean): number =>
-    groups.reduce(
-      (sum, one) => sum + ((one.ephemeral ?? false) === isEphemeral ? one.count : 0),
-      0,
-    );
+    sumOf(groups, (one) => ((one.ephemeral ?? false) === isEphemeral ? one.count : 0));
   const sessions = count(
     'sessions',
     1,

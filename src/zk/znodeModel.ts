@@ -2,6 +2,7 @@ import { Coalescer, Limiter } from '../base/async';
 import { DisposableStore, toDisposable, type Disposable } from '../base/disposable';
 import { Emitter } from '../base/event';
 import type { Logger } from '../base/logger';
+import { sumOf } from '../domain/math/arithmetic';
 import { isWithin, ROOT, type ZPath } from '../domain/znode/path';
 import { isEphemeral, type ZnodeStat } from '../domain/znode/stat';
 import type { ZkClient } from './client';
@@ -87,7 +88,7 @@ export class ZnodeModel implements Disposable {
     const all = this.facets.all();
     return {
       facets: all.length,
-      names: all.reduce((sum, { names }) => sum + (names?.length ?? 0), 0),
+      names: sumOf(all, ({ names }) => names?.length ?? 0),
     };
   }
 

@@ -1,5 +1,6 @@
 import type { Evaluation } from '../capacity/plan/evaluate';
 import type { PlanInput } from '../capacity/plan/inputFields';
+import { sumOf } from '../math/arithmetic';
 import type { ChartId } from './charts';
 
 /** What a plan says of a chart, in the unit of the chart. */
@@ -26,9 +27,9 @@ export function bandsOf({ ensemble }: PlanInput, { load, shape, sizing }: Evalua
   // Servers count from the request's arrival: the way from and to the client is not theirs.
   const write = Math.max(0, shape.write.total - ensemble.clientRoundTripMs / 1000);
   const outstanding = sizing.limits.find(({ id }) => id === 'outstanding');
-  const dataBytes = load.znodes.reduce(
-    (sum, { count, pathBytes, dataBytes }) => sum + count * (pathBytes + dataBytes),
-    0,
+  const dataBytes = sumOf(
+    load.znodes,
+    ({ count, pathBytes, dataBytes }) => count * (pathBytes + dataBytes),
   );
   const upTo = (chart: ChartId, high: number): Band => ({ chart, low: 0, high });
   const bands: Band[] = [

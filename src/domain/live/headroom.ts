@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { sum, sumOf } from '../math/arithmetic';
 import type { EnsembleSample } from '../metrics/ensembleSample';
 import type { EnsembleWindow } from '../metrics/ensembleWindow';
 import type { Evaluation } from '../capacity/plan/evaluate';
@@ -40,7 +41,7 @@ export function loadPoint(
 ): LoadPoint | undefined {
   if (window?.writes === undefined || window.reads === undefined) return undefined;
   if (silentServers(sample, window) > 0) return undefined;
-  const pings = [...window.servers.values()].reduce((sum, one) => sum + one.pings, 0);
+  const pings = sumOf([...window.servers.values()], (one) => one.pings);
   return { at: sample.at, perSecond: window.writes + window.reads + pings };
 }
 
@@ -81,17 +82,13 @@ function trendOf(history: readonly LoadPoint[]): number | string {
     return l10n.t('growth will be known after {0} minutes of samples', LEAST_MINUTES);
   }
   const n = history.length;
-  const mean = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0) / n;
+  const mean = (values: readonly number[]): number => sum(values) / n;
   const times = history.map(({ at }) => (at - (first?.at ?? 0)) / 1000);
   const rates = history.map(({ perSecond }) => perSecond);
   const [time, rate] = [mean(times), mean(rates)];
-  const spread = times.reduce((sum, t) => sum + (t - time) ** 2, 0);
-  const slope =
-    times.reduce((sum, t, i) => sum + (t - time) * ((rates[i] ?? 0) - rate), 0) / spread;
-  const noise = times.reduce(
-    (sum, t, i) => sum + ((rates[i] ?? 0) - rate - slope * (t - time)) ** 2,
-    0,
-  );
+  const spread = sumOf(times, (t) => (t - time) ** 2);
+  const slope = sumOf(times, (t, i) => (t - time) * ((rates[i] ?? 0) - rate)) / spread;
+  const noise = sumOf(times, (t, i) => ((rates[i] ?? 0) - rate - slope * (t - time)) ** 2);
   const error = Math.sqrt(noise / (n - 2) / spread);
   return Math.abs(slope) > 2 * error
     ? slope

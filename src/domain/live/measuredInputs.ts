@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { sum } from '../math/arithmetic';
 import { type EnsembleSample, sampleOf } from '../metrics/ensembleSample';
 import { calibrate, type SessionFacts } from './calibrate';
 import type { Observation } from './observation';
@@ -61,6 +62,3 @@ export interface Measurement {
   readonly sample: EnsembleSample;
   readonly sessions: SessionFacts;
 }
-
-const sum = (values: readonly number[]): number =>
-  values.reduce((total, value) => total + value, 0);

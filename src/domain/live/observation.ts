@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { sum, sumOf } from '../math/arithmetic';
 import { type Problem, problem } from '../problem';
 import { type EnsembleSample, type MemberSample, sampleOf } from '../metrics/ensembleSample';
 import { type EnsembleWindow, ensembleWindow, type PingRate } from '../metrics/ensembleWindow';
@@ -98,7 +99,7 @@ export function observe(
     writeCount,
     silent: silentServers(after, window),
     reads: window.reads,
-    pings: servers.reduce((sum, one) => sum + one.pings, 0),
+    pings: sumOf(servers, (one) => one.pings),
     localWrites: added(servers.map((one) => one.writes)),
     writeMs: meanOf(servers, 'writeMs', 'writeCount'),
     readMs: meanOf(servers, 'readMs', 'readCount'),
@@ -141,7 +142,7 @@ function meanOf(
 
 function added(values: readonly (number | undefined)[]): number | undefined {
   const known = values.filter((value) => value !== undefined);
-  return known.length === 0 ? undefined : known.reduce((sum, value) => sum + value, 0);
+  return known.length === 0 ? undefined : sum(known);
 }
 
 function most(values: readonly (number | undefined)[]): number | undefined {

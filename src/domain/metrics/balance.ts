@@ -1,3 +1,4 @@
+import { sum, sumOf } from '../math/arithmetic';
 import type { EnsembleSample } from './ensembleSample';
 import { roleOf, sampleOf } from './ensembleSample';
 import type { EnsembleWindow } from './ensembleWindow';
@@ -36,7 +37,7 @@ export function balanceOf(sample: EnsembleSample, window: EnsembleWindow | undef
   const counts = serving.map((member) => sampleOf(member)?.gauges.connections);
   const connections = fairPart(counts, LEAST_CONNECTIONS);
   // A handful of clients can't be even, however they choose.
-  const clients = counts.reduce<number>((sum, count) => sum + (count ?? 0), 0);
+  const clients = sumOf(counts, (count) => count ?? 0);
   const requests =
     clients < CLIENTS_A_SERVER * counts.length
       ? []
@@ -67,9 +68,9 @@ function fairPart(
   least: number,
 ): readonly (number | undefined)[] {
   const known = values.filter((value) => value !== undefined);
-  const sum = known.reduce((total, value) => total + value, 0);
-  if (known.length < 2 || known.length < values.length || sum < least) return [];
-  return known.map((value) => (value * known.length) / sum);
+  const total = sum(known);
+  if (known.length < 2 || known.length < values.length || total < least) return [];
+  return known.map((value) => (value * known.length) / total);
 }
 
 /** What is more than clients that choose a server by chance, each for itself, bring about. */

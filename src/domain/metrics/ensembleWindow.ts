@@ -1,3 +1,4 @@
+import { sum } from '../math/arithmetic';
 import { type EnsembleSample, leaderOf, memberAt, roleOf, sampleOf } from './ensembleSample';
 import { splitZxid } from '../znode/format';
 import type { ServerSample } from './sample';
@@ -49,7 +50,7 @@ export function ensembleWindow(
     servers,
     writes: transactions === undefined ? undefined : transactions.count / transactions.seconds,
     writeCount: transactions?.count,
-    reads: reads.length === 0 ? undefined : reads.reduce((sum, rate) => sum + rate, 0),
+    reads: reads.length === 0 ? undefined : sum(reads),
     leaderChanged: first !== undefined && second !== undefined && first !== second,
     epochChanged: epochChanged(before, after),
   };

@@ -1,3 +1,4 @@
+import { sum } from '../math/arithmetic';
 import { majority } from '../quorum';
 import { isVoteKey } from '../config/serverLine';
 
@@ -95,5 +96,3 @@ function failuresTo(half: number, weights: readonly number[]): number {
   }
   return count;
 }
-
-const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);

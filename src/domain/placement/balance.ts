@@ -1,3 +1,4 @@
+import { sum } from '../math/arithmetic';
 import { betaQuantile } from '../math/beta';
 import { isUp } from './members';
 import type { HashedKeys, Placement } from './types';
@@ -17,18 +18,18 @@ export interface Balance {
  */
 export function balanceOf(loads: ArrayLike<number>, weights?: ArrayLike<number>): Balance {
   const count = loads.length;
-  let sum = 0;
+  let total = 0;
   let weightSum = 0;
   for (let i = 0; i < count; i++) {
-    sum += loads[i] ?? 0;
+    total += loads[i] ?? 0;
     weightSum += weights?.[i] ?? 1;
   }
-  if (count === 0 || sum === 0) return { maxOverMean: 1, minOverMean: 1, variation: 0 };
+  if (count === 0 || total === 0) return { maxOverMean: 1, minOverMean: 1, variation: 0 };
   let most = 0;
   let least = Infinity;
   let squares = 0;
   for (let i = 0; i < count; i++) {
-    const ratio = (loads[i] ?? 0) / ((sum * (weights?.[i] ?? 1)) / weightSum);
+    const ratio = (loads[i] ?? 0) / ((total * (weights?.[i] ?? 1)) / weightSum);
     most = Math.max(most, ratio);
     least = Math.min(least, ratio);
     squares += (ratio - 1) ** 2;
@@ -41,8 +42,8 @@ export function fairShares({ preset, servers }: Placement): number[] {
   const weights = servers.map((server) =>
     !isUp(server) ? 0 : preset.weighted ? (server.weight ?? 1) : 1,
   );
-  const sum = weights.reduce((total, weight) => total + weight, 0);
-  return weights.map((weight) => (sum === 0 ? 0 : weight / sum));
+  const total = sum(weights);
+  return weights.map((weight) => (total === 0 ? 0 : weight / total));
 }
 
 /**
@@ -58,8 +59,8 @@ export function imbalanceQuantile(servers: number, points: number, p = 0.95): nu
 /** Relative popularity of ranks 1 to `count`: 1/rank^exponent, scaled to sum to 1. */
 export function zipf(count: number, exponent: number): Float64Array {
   const weights = Float64Array.from({ length: count }, (_, i) => (i + 1) ** -exponent);
-  const sum = weights.reduce((total, weight) => total + weight, 0);
-  return weights.map((weight) => weight / sum);
+  const total = sum(weights);
+  return weights.map((weight) => weight / total);
 }
 
 /**

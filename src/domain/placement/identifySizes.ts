@@ -1,3 +1,4 @@
+import { sum } from '../math/arithmetic';
 import type { SeenOwner } from './identify';
 import { newSink, type Member } from './division/points';
 import { isUp, membersOf } from './members';
@@ -53,7 +54,7 @@ export function fittingSizes(
     const space = rulesOf(size)?.space;
     return space?.kind === 'ring' ? space.points.counts(members) : [];
   };
-  const total = countsOf(maximum).reduce((sum, count) => sum + count, 0);
+  const total = sum(countsOf(maximum));
   // Sizes by weight are those of the whole ring, which may have a limit of its own.
   const largest = preset.weighted
     ? Math.min(maximum, total, most)
@@ -125,7 +126,7 @@ function joined(all: readonly Steps[]): Steps[] {
 function stepOf(members: readonly Member[], isWeighted: boolean): number {
   if (!isWeighted) return 4; // MD5 gives four points at once
   const weights = members.map(({ server }) => server.weight ?? 1);
-  return weights.reduce((sum, weight) => sum + weight, 0) / Math.min(...weights);
+  return sum(weights) / Math.min(...weights);
 }
 
 /** For each key the records of each member. */

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { sum, sumOf } from '../math/arithmetic';
 import { isProblems } from '../problem';
 import { createPlacement } from './createPlacement';
 import { nameOf, withIdsOf } from './members';
@@ -65,9 +66,9 @@ function keptSize(before: Placement, after: Placement): NeedlessMoveFix | undefi
   const { id, virtualNodes: name = '' } = after.preset;
   const size = before.options[name];
   if (!id.endsWith('ring-hash') || typeof size !== 'number') return undefined;
-  const sum = ({ servers }: Placement): number =>
-    servers.reduce((total, { weight = 1, down }) => total + (down === true ? 0 : weight), 0);
-  const fitting = Math.ceil((size * sum(after)) / sum(before));
+  const weightIn = ({ servers }: Placement): number =>
+    sumOf(servers, ({ weight = 1, down }) => (down === true ? 0 : weight));
+  const fitting = Math.ceil((size * weightIn(after)) / weightIn(before));
   const kept = createPlacement(id, after.servers, { ...after.options, [name]: fitting });
   if (isProblems(kept)) return undefined;
   return {
@@ -101,7 +102,7 @@ function keptNames(before: Placement, after: Placement): NeedlessMoveFix | undef
   if (isProblems(named)) return undefined;
   const shares = before.shares();
   // By their names these are the servers that left: what those had moves all the same.
-  const taken = shares.reduce((sum, share, i) => sum + (stayed.has(i) ? 0 : share), 0);
+  const taken = sum(shares.filter((_, i) => !stayed.has(i)));
   const lines = [...heirs].map(
     ([{ address, weight = 1 }, name]) => `${plainAddress(address)}:${weight} ${name}`,
   );

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { sumOf } from '../math/arithmetic';
 import { problem, type Problem } from '../problem';
 import type { Assignment, AssignmentKind, Server } from './types';
 
@@ -44,7 +45,7 @@ export function parseAssignment(
 
 /** Slots in all ranges together; entries are checked. */
 const slotCount = (list: readonly unknown[]): number =>
-  (list as NonNullable<Assignment['slots']>).reduce((sum, { from, to }) => sum + to - from + 1, 0);
+  sumOf(list as NonNullable<Assignment['slots']>, ({ from, to }) => to - from + 1);
 
 const checks: Record<AssignmentKind, (entry: unknown, slots: number) => string | undefined> = {
   slots: (entry, slots) => {

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { sum } from '../math/arithmetic';
 import type { Problem } from '../problem';
 import { decidingPoint, explainKey } from './explain';
 import type { Division } from './division/division';
@@ -40,7 +41,7 @@ export function newPlacement(
   }
   const { points: pointRules } = rules.space;
   const counts = pointRules.counts(members);
-  const total = counts.reduce((sum, count) => sum + count, 0);
+  const total = sum(counts);
   if (total > MAX_POINTS) {
     const message = l10n.t(
       'This ring has {0} points; at most {1} can be computed. Use smaller weights or fewer virtual nodes.',

@@ -1,3 +1,4 @@
+import { sum } from '../math/arithmetic';
 import { isProblems } from '../problem';
 import { balanceOf, fairShares } from './balance';
 import { expectedLoads } from './load';
@@ -43,9 +44,9 @@ export function* suggestWeights(
       if (!tried) break;
       const found = imbalance(tried.loads);
       if (found < most - 1e-9) [most, best] = [found, weights];
-      const sum = tried.loads.reduce((total, load) => total + load, 0);
+      const total = sum(tried.loads);
       exact = exact.map((weight, i) => {
-        const ratio = (tried.loads[i] ?? 0) / sum / (targets[i] ?? 1);
+        const ratio = (tried.loads[i] ?? 0) / total / (targets[i] ?? 1);
         return ratio > 0 && Number.isFinite(ratio) ? weight / ratio ** STEP : weight;
       });
       if (tried.points > MAX_POINTS) return best;

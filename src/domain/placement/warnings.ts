@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { sum } from '../math/arithmetic';
 import { wholePercent } from '../numbers';
 import { isUp } from './members';
 import type { PlacedKeys } from './placement';
@@ -40,7 +41,7 @@ export function warningsFor(placement: PlacedKeys): Warning[] {
       ),
     );
   }
-  const total = counts.reduce((sum, count) => sum + count, 0);
+  const total = sum(counts);
   const mean = members.length === 0 ? 0 : total / members.length;
   if (ring && members.length > 1 && mean < FEW_POINTS) {
     warn(

@@ -1,3 +1,4 @@
+import { sum } from '../../domain/math/arithmetic';
 import { isProblems, type Problem } from '../../domain/problem';
 import type { Member } from '../../domain/membership/member';
 import { fairShares, keyLoads, zipf } from '../../domain/placement/balance';
@@ -167,8 +168,8 @@ function requestParts({ requests }: RingInput, placement: Placement): number[] |
 
 /** Parts of the sum, 0 to 1; nothing when there is none. */
 function partsOf(loads: readonly number[]): number[] | undefined {
-  const sum = loads.reduce((total, one) => total + one, 0);
-  return sum > 0 ? loads.map((one) => one / sum) : undefined;
+  const total = sum(loads);
+  return total > 0 ? loads.map((one) => one / total) : undefined;
 }
 
 function viewOf(placement: Placement, rows: readonly number[]): RingView {

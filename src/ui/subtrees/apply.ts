@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { assertNever } from '../../base/assert';
 import type { ConnectionProfile } from '../../domain/connection';
+import { sumOf } from '../../domain/math/arithmetic';
 import { formatCount } from '../../domain/numbers';
 import { displayName } from '../../domain/znode/displayName';
 import { ROOT, type ZPath } from '../../domain/znode/path';
@@ -94,8 +95,8 @@ async function confirm(
   if (count === 0) {
     throw new Error([l10n.t('Nothing can be applied.'), ...describeRefusals(refused)].join(' '));
   }
-  const lostBytes = deletes.reduce((sum, { dataLength }) => sum + dataLength, 0);
-  const writtenBytes = updates.reduce((sum, { data }) => sum + 2 * (data?.length ?? 0), 0);
+  const lostBytes = sumOf(deletes, ({ dataLength }) => dataLength);
+  const writtenBytes = sumOf(updates, ({ data }) => 2 * (data?.length ?? 0));
   const size = sizeInStore(count, lostBytes + writtenBytes, top.length + 40);
   const isKept = target.keepUndo && size <= undo.bytesPerChange;
   const inherited = creates.filter(({ aclFrom }) => aclFrom !== 'own').length;

@@ -1,4 +1,5 @@
 import { Limiter } from '../../base/async';
+import { sumOf } from '../../domain/math/arithmetic';
 import { parentPath, type ZPath } from '../../domain/znode/path';
 import { ZkError } from '../errors';
 import { batches, BATCHES_AT_ONCE, keepLost, type KeepOptions } from './lostState';
@@ -61,7 +62,7 @@ class Deletion {
       if (this.stop) break;
     }
     const { deleted, vanished, unkept, unknown, stop } = this;
-    const total = this.survey.levels.reduce((sum, { length }) => sum + length, 0);
+    const total = sumOf(this.survey.levels, ({ length }) => length);
     const remaining = total - deleted - vanished - unknown;
     return { deleted, vanished, remaining, unknown, unkept, stop };
   }

@@ -1,3 +1,4 @@
+import { sumOf } from '../../domain/math/arithmetic';
 import type { Refusal } from '../../domain/metrics/ensembleSample';
 import { sendFourLetterWord, type FourLetterWord } from '../fourLetterWords';
 import { hexOf, linesOf, numberOf, pairsOf } from '../serverText';
@@ -176,9 +177,7 @@ function longOf(value: unknown): bigint | undefined {
 
 /** Pings a second that these sessions send when they are idle: three in each session timeout. */
 export function pingsOf(sessions: readonly ClientSession[]): number {
-  return sessions.reduce(
-    (sum, { timeoutMs }) =>
-      sum + (timeoutMs === undefined || timeoutMs <= 0 ? 0 : 3000 / timeoutMs),
-    0,
+  return sumOf(sessions, ({ timeoutMs }) =>
+    timeoutMs === undefined || timeoutMs <= 0 ? 0 : 3000 / timeoutMs,
   );
 }

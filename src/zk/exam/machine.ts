@@ -2,6 +2,7 @@ import { open } from 'node:fs/promises';
 import { availableParallelism, cpus } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { sum, sumOf } from '../../domain/math/arithmetic';
 import { majority } from '../../domain/quorum';
 import type { Machine } from '../../domain/capacity/exam/exam';
 
@@ -26,8 +27,8 @@ export async function measureMachine(
   const times = sorted.map((time) => Math.min(time, worst));
   const otherMs = busyMs() - busyBefore - (ownMs() - ownBefore);
   const processors = availableParallelism();
-  const mean = times.reduce((sum, time) => sum + time, 0) / times.length;
-  const square = times.reduce((sum, time) => sum + (time - mean) ** 2, 0) / times.length;
+  const mean = sum(times) / times.length;
+  const square = sumOf(times, (time) => (time - mean) ** 2) / times.length;
   return {
     processors,
     otherWork: Math.min(1, Math.max(0, otherMs / processors / (performance.now() - start))),

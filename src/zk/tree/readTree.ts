@@ -1,3 +1,4 @@
+import { sumOf } from '../../domain/math/arithmetic';
 import type { AclEntry } from '../../domain/znode/acl';
 import { sortNames } from '../../domain/znode/names';
 import { childPath, type ZPath } from '../../domain/znode/path';
@@ -280,10 +281,7 @@ class TreeTraversal {
     try {
       const { pacer } = this.options;
       const results = await pacer.run(() => this.client.readMany(steps), 'batch', steps.length);
-      const bytes = results.reduce(
-        (sum, one) => sum + (one.type === 'data' ? one.data.length : 0),
-        0,
-      );
+      const bytes = sumOf(results, (one) => (one.type === 'data' ? one.data.length : 0));
       pacer.charge(bytes / BYTES_PER_STEP);
       return results;
     } catch (error) {

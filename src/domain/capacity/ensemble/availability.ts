@@ -1,3 +1,4 @@
+import { sum } from '../../math/arithmetic';
 import { atLeast, binomial, type Counts, convolve } from './binomial';
 import { tolerated } from '../../quorum';
 
@@ -14,7 +15,7 @@ export function zonesUnavailability(
   serverDown: number,
   zoneDown: number,
 ): number {
-  const voters = layout.reduce((sum, count) => sum + count, 0);
+  const voters = sum(layout);
   const down = layout.reduce<Counts>(
     (sum, count) => convolve(sum, downInZone(count, serverDown, zoneDown)),
     [1],

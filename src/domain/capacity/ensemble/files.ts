@@ -1,3 +1,4 @@
+import { sumOf } from '../../math/arithmetic';
 import type { ZnodeGroup } from './znodes';
 
 /** Between records of a log: checksum 8, length 4, end mark 1; header of each transaction 32. */
@@ -40,10 +41,9 @@ export function snapshotBytes(
   znodes: readonly Pick<ZnodeGroup, 'count' | 'pathBytes' | 'dataBytes'>[],
   sessions: number,
 ): number {
-  const entries = znodes.reduce(
-    (sum, { count, pathBytes, dataBytes }) =>
-      sum + count * (SNAPSHOT_ENTRY + pathBytes + dataBytes),
-    0,
+  const entries = sumOf(
+    znodes,
+    ({ count, pathBytes, dataBytes }) => count * (SNAPSHOT_ENTRY + pathBytes + dataBytes),
   );
   const sessionBytes = 4 + 12 * sessions;
   const aclCache = 4 + 8 + OPEN_ACL_BYTES;

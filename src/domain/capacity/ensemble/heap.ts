@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { sumOf } from '../../math/arithmetic';
 import { GIB, MIB, short } from '../../numbers';
 import { problem } from '../../problem';
 import type { EnsembleInput } from '../plan/inputFields';
@@ -67,7 +68,7 @@ export function heap(
   server: ServerLoad,
   commitLogCount: number,
 ) {
-  const formula = load.znodes.reduce((sum, group) => sum + group.count * znodeHeap(group), 0);
+  const formula = sumOf(load.znodes, (group) => group.count * znodeHeap(group));
   const znodes = formula * MEASURED_OVER_FORMULA;
   const watchers = load.watchedPaths > 0 ? load.watches / load.watchedPaths / server.serving : 0;
   const { watchManager, watches } = watchHeap(load.watchedPaths, watchers);

@@ -1,3 +1,4 @@
+import { sum } from '../../math/arithmetic';
 import { MINUTES_A_YEAR, withCommonCause, zonesUnavailability } from './availability';
 import { tolerated } from '../../quorum';
 
@@ -22,7 +23,7 @@ export interface LayoutOutcome {
 
 /** One layout of at least one voter. */
 export function layoutOutcome(layout: readonly number[], rates: FailureRates): LayoutOutcome {
-  const voters = layout.reduce((sum, count) => sum + count, 0);
+  const voters = sum(layout);
   const unavailability = withCommonCause(rates.serverDown, rates.commonCause, (serverDown) =>
     zonesUnavailability(layout, serverDown, rates.zoneDown),
   );

@@ -1,3 +1,5 @@
+import { sumOf } from '../../math/arithmetic';
+
 /** Znodes that are alike. Lengths in bytes of UTF-8, averages where they differ. */
 export interface ZnodeGroup {
   readonly count: number;
@@ -12,5 +14,5 @@ export interface ZnodeGroup {
 
 /** How many znodes the groups hold. */
 export function znodeCount(groups: readonly ZnodeGroup[]): number {
-  return groups.reduce((sum, group) => sum + group.count, 0);
+  return sumOf(groups, (group) => group.count);
 }

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { sum } from '../../math/arithmetic';
 import { balanceOf, imbalanceQuantile } from '../../placement/balance';
 import { createPlacement } from '../../placement/createPlacement';
 import { membersOf } from '../../placement/members';
@@ -100,7 +101,7 @@ function pointsRule(definition: Definition, options: Options) {
   const ring = rules.space;
   return (servers: number): number => {
     const points = ring.points.counts(membersOf(placeholders(servers)));
-    return points.reduce((sum, count) => sum + count, 0) / servers;
+    return sum(points) / servers;
   };
 }
 

@@ -1,3 +1,5 @@
+import { sum } from '../../math/arithmetic';
+
 /** Customers that think, send one request, wait for it and think again. */
 export interface ClosedNetwork {
   readonly customers: number;
@@ -26,7 +28,7 @@ function arrive(
   others: readonly number[],
 ): ClosedSolution {
   const waits = demands.map((demand, k) => demand * (1 + (others[k] ?? 0)));
-  const response = waits.reduce((sum, wait) => sum + wait, 0);
+  const response = sum(waits);
   const throughput = customers / (think + response);
   return { throughput, response, queues: waits.map((wait) => throughput * wait) };
 }

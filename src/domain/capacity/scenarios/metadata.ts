@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { sum } from '../../math/arithmetic';
 import { maxChildren } from '../ensemble/limits';
 import { exactClosed, schweitzerClosed } from '../queueing/closedNetwork';
 import type { EnsembleInput, InputOf } from '../plan/inputFields';
@@ -27,11 +28,11 @@ export function metadataDemand(
     input.renameShare,
     input.listShare,
   ];
-  const sum = shares.reduce((total, one) => total + one, 0);
-  if (Math.abs(sum - 1) > 1e-6) {
+  const total = sum(shares);
+  if (Math.abs(total - 1) > 1e-6) {
     const message = l10n.t(
       'The shares of the operations add up to {0}; they must add up to 1.',
-      short(sum),
+      short(total),
     );
     return [problem('shares', 'uses.metadata.statShare', message)];
   }

@@ -1,3 +1,4 @@
+import { greatestCommonDivisor, sum } from '../../math/arithmetic';
 import { NOBODY, type Division } from './division';
 import type { Jump } from './jump';
 import type { Points } from './points';
@@ -97,11 +98,6 @@ function countOwners(cells: Int32Array, from: number, step: number): Map<number,
   return counts;
 }
 
-function greatestCommonDivisor(a: number, b: number): number {
-  while (b > 0) [a, b] = [b, a % b];
-  return a;
-}
-
 /** From n to m > n buckets, each bucket keeps n/m of its keys and gives 1/m of all to each new one. */
 function jumpFlow(before: Jump, after: Jump): Flow {
   const [a, b] = [before.members, after.members];
@@ -129,9 +125,7 @@ function raceFlow(before: Race, after: Race, same: (after: number) => number): F
     const name = (member: number): number => (same(member) >= 0 ? same(member) : -2 - member);
     const a = weightsOf(before, (member) => member);
     const b = weightsOf(after, name);
-    const [sumA, sumB] = [before, after].map(({ weights }) =>
-      weights.reduce((sum, weight) => sum + weight, 0),
-    ) as [number, number];
+    const [sumA, sumB] = [before, after].map(({ weights }) => sum(weights)) as [number, number];
     const kept = new Map<number, number>();
     for (const [server, weight] of a) {
       const later = b.get(server);

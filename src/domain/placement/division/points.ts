@@ -1,3 +1,4 @@
+import { sum } from '../../math/arithmetic';
 import type { Server } from '../types';
 import { pick, sortedOrder } from './sort';
 
@@ -44,7 +45,7 @@ export function buildPoints(
   members: readonly Member[],
   counts: readonly number[],
 ): Points {
-  const total = counts.reduce((sum, count) => sum + count, 0);
+  const total = sum(counts);
   const sink = newSink(rules, total);
   const owners = new Uint16Array(total);
   const listed = members.map((member, i) => ({ member, count: counts[i] ?? 0 }));

@@ -1,3 +1,4 @@
+import { sum } from '../../math/arithmetic';
 import { mulHigh } from '../hashes/limbs';
 import type { HashedKeys } from '../types';
 import { type HashLookup, sweepEach } from './division';
@@ -61,7 +62,7 @@ export class Race implements HashLookup {
 
   shares(count: number): Float64Array {
     const shares = new Float64Array(count);
-    const total = this.weights.reduce((sum, weight) => sum + weight, 0);
+    const total = sum(this.weights);
     for (let i = 0; i < this.members.length; i++) {
       shares[this.members[i] ?? 0] = (this.weights[i] ?? 0) / total;
     }

@@ -1,11 +1,11 @@
+import { sumOf } from '../../math/arithmetic';
 import { type Member } from '../division/points';
 import { weightOf } from './rules';
 
 /** Rules for the number of points per server. Rounding is part of the rule: it decides placements. */
 const f32 = Math.fround;
 
-const total = (members: readonly Member[]): number =>
-  members.reduce((sum, member) => sum + weightOf(member), 0);
+const total = (members: readonly Member[]): number => sumOf(members, weightOf);
 
 export const equal = (count: number) => (members: readonly Member[]) => members.map(() => count);
 

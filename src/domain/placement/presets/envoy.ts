@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { sumOf } from '../../math/arithmetic';
 import { remainder } from '../hashes/limbs';
 import { murmur2x64 } from '../hashes/murmur64';
 import { xxHash64 } from '../hashes/xxHash64';
@@ -86,7 +87,7 @@ function maglevCells(members: readonly Member[], size: number): Int32Array | Pro
       target: 0,
     };
   });
-  const sum = hosts.reduce((total, { weight }) => total + weight, 0);
+  const sum = sumOf(hosts, ({ weight }) => weight);
   for (const host of hosts) host.weight /= sum;
   const most = hosts.reduce((high, { weight }) => Math.max(high, weight), 0);
   const cells = new Int32Array(size).fill(-1);

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { greatestCommonDivisor, sum } from '../../math/arithmetic';
 import { crc32 } from '../hashes/crc';
 import { djb2, fullHash, sdbm, wt6 } from '../hashes/simple';
 import { Table } from '../division/table';
@@ -60,7 +61,7 @@ const points: PointRules = {
 function smoothCells(members: readonly Member[]): Int32Array {
   const divisor = members.map(weightOf).reduce(greatestCommonDivisor, 0);
   const weights = members.map((member) => weightOf(member) / divisor);
-  const total = weights.reduce((sum, weight) => sum + weight, 0);
+  const total = sum(weights);
   const scores = weights.map(() => 0);
   return Int32Array.from({ length: total }, () => {
     let best = 0;
@@ -78,11 +79,6 @@ function smoothCells(members: readonly Member[]): Int32Array {
     scores[best] = (scores[best] ?? 0) - total;
     return members[best]?.index ?? -1;
   });
-}
-
-function greatestCommonDivisor(a: number, b: number): number {
-  while (b > 0) [a, b] = [b, a % b];
-  return a;
 }
 
 const about = {

@@ -1,0 +1,14 @@
+export function sum(values: Iterable<number>): number {
+  let total = 0;
+  for (const value of values) total += value;
+  return total;
+}
+
+export function sumOf<T>(items: readonly T[], valueOf: (item: T, index: number) => number): number {
+  return items.reduce((total, item, index) => total + valueOf(item, index), 0);
+}
+
+export function greatestCommonDivisor(a: number, b: number): number {
+  while (b > 0) [a, b] = [b, a % b];
+  return a;
+}
