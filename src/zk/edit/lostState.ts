@@ -5,6 +5,7 @@ import type { ReadResult, ZkReader } from '../client';
 import { ZkError } from '../errors';
 import type { Pacer } from './pacer';
 import { isMasked } from './permission';
+import { BATCH, BATCH_BYTES } from './requestSize';
 import { UnexpectedState } from './stop';
 import { modeOf, type LostMode, type UndoWriter } from './undo';
 
@@ -14,12 +15,8 @@ export interface SeenZnode {
   readonly stat: ZnodeStat;
 }
 
-/** So many znodes are changed in one request, and so many requests are under way. */
-const BATCH = 200;
+/** So many requests are under way. */
 export const BATCHES_AT_ONCE = 6;
-
-/** Data that is asked for in one request, which many servers answer up to about 1 MB. */
-const BYTES_AT_ONCE = 512 * 1024;
 
 /** Groups of znodes whose data can be read together. */
 export function* batches<T extends { readonly dataLength: number }>(
@@ -28,7 +25,7 @@ export function* batches<T extends { readonly dataLength: number }>(
   let batch: T[] = [];
   let bytes = 0;
   for (const znode of znodes) {
-    const isFull = batch.length >= BATCH || bytes + znode.dataLength > BYTES_AT_ONCE;
+    const isFull = batch.length >= BATCH || bytes + znode.dataLength > BATCH_BYTES;
     if (isFull && batch.length > 0) {
       yield batch;
       batch = [];

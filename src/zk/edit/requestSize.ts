@@ -6,6 +6,11 @@ import type { TransactionStep } from '../client';
  */
 export const REQUEST_BYTES = 950_000;
 
+/** So many znodes are read or changed in one request. */
+export const BATCH = 200;
+/** And so much of their data: many servers take and answer up to about 1 MB. */
+export const BATCH_BYTES = 512 * 1024;
+
 /** Type, end and error of each step (`MultiHeader`). */
 const HEADER = 9;
 const INT = 4;

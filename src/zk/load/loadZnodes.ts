@@ -2,6 +2,7 @@ import { logRecordBytes } from '../../domain/capacity/ensemble/files';
 import { OPEN_ACL } from '../../domain/znode/acl';
 import { childPath, type ZPath } from '../../domain/znode/path';
 import type { ZkClient } from '../client';
+import { BATCH, BATCH_BYTES } from '../edit/requestSize';
 import type { Operation } from '../engine/operation';
 import { createOf, getData, remove, setData, sync } from '../engine/operations';
 import type { Session } from '../engine/session';
@@ -27,9 +28,6 @@ export interface PreparedRequest {
 }
 
 const NOTHING = new Uint8Array(0);
-/** Znodes that are created in one transaction, and requests under way while nothing is measured. */
-const BATCH = 200;
-const BATCH_BYTES = 500_000;
 
 function recordBytes(top: ZPath, { znodes, sizeBytes: dataBytes }: Contents) {
   const pathBytes = top.length + 1 + String(znodes).length;
