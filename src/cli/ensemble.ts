@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { messageOf } from '../base/assert';
 import { silentLogger } from '../base/logger';
 import { isSshHost, withGateway, type AddressMap } from '../domain/addressMap';
+import { parseQuantity, PER_SECOND, SECONDS } from '../domain/quantity';
 import { parsePath, ROOT, type ZPath } from '../domain/znode/path';
 import { DEFAULT_ADMIN_PORT } from '../zk/adminServer';
 import type { ZkClient } from '../zk/client';
@@ -75,8 +76,8 @@ export function accessTo(connectString: string, values: EnsembleValues) {
 /** Without a limit of the user's, the wait for each server depends on how many there are. */
 function limitsOf(timeout?: string): { requestTimeoutMs?: number; connectTimeoutMs?: number } {
   if (timeout === undefined) return {};
-  const ms = 1000 * Number(timeout);
-  if (!(ms > 0)) throw new UsageError(l10n.t('--timeout takes a number of seconds'));
+  const ms = 1000 * (parseQuantity(timeout, { ...SECONDS, bare: 's' }) ?? 0);
+  if (ms <= 0) throw new UsageError(l10n.t('--timeout takes a number of seconds'));
   // No timer takes more.
   return { requestTimeoutMs: ms, connectTimeoutMs: Math.min(ms, 2 ** 31 - 1) };
 }
@@ -133,8 +134,8 @@ export function znodePath(text: string): ZPath {
 }
 
 export function pacerOf({ rate }: Pick<EnsembleValues, 'rate'>): Pacer {
-  const perSecond = rate === 'unlimited' ? undefined : Number(rate);
-  if (perSecond !== undefined && !(perSecond > 0)) {
+  const perSecond = rate === 'unlimited' ? undefined : (parseQuantity(rate, PER_SECOND) ?? 0);
+  if (perSecond !== undefined && perSecond <= 0) {
     throw new UsageError(l10n.t('--rate takes a number of znodes per second, or "unlimited"'));
   }
   return new Pacer({ perSecond });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { UsageError } from '../../../src/cli/command';
-import { accessTo } from '../../../src/cli/ensemble';
+import { accessTo, pacerOf } from '../../../src/cli/ensemble';
 import { bytesOfKey, encodingOf } from '../../../src/cli/keys';
 import { optionsOf, presetOf, problemsAsError } from '../../../src/cli/placementArguments';
 import { parseServerList } from '../../../src/domain/ring/servers';
@@ -90,9 +90,27 @@ describe('the other arguments', () => {
     expect(() => bytesOfKey('xy', 'hex')).toThrow(UsageError);
   });
 
-  it('limit the wait for a connection as that for an answer', () => {
-    const { link } = accessTo('zk:2181', { rate: '1', timeout: '2' });
-    expect(link).toMatchObject({ requestTimeoutMs: 2_000, connectTimeoutMs: 2_000 });
+  it.each([
+    ['2', 2_000],
+    ['30s', 30_000],
+    ['500 ms', 500],
+  ])('limit the wait for a connection as that for an answer: %s', (timeout, ms) => {
+    const { link } = accessTo('zk:2181', { rate: '1', timeout });
+    expect(link).toMatchObject({ requestTimeoutMs: ms, connectTimeoutMs: ms });
+  });
+
+  it.each([
+    ['500', 500],
+    ['2k/s', 2_000],
+    ['120/min', 2],
+    ['unlimited', undefined],
+  ])('limit the znodes per second: %s', (rate, perSecond) => {
+    expect(pacerOf({ rate })).toMatchObject({ perSecond });
+  });
+
+  it.each(['0', '-1', 'soon', '5 GB'])('take %s as no time and no rate', (text) => {
+    expect(() => accessTo('zk:2181', { rate: '1', timeout: text })).toThrow(UsageError);
+    expect(() => pacerOf({ rate: text })).toThrow(UsageError);
   });
 
   it('are to blame for problems of options, files for all others', () => {
