@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { columnsOf } from '../domain/columns';
-import { short } from '../domain/numbers';
+import { short, significant } from '../domain/numbers';
+import { BYTES, formatQuantity } from '../domain/quantity';
 import type { ZPath } from '../domain/znode/path';
 import { KINDS, type LoadReport } from '../zk/load/generator';
 import { logBytesOf } from '../zk/load/loadZnodes';
@@ -105,15 +106,15 @@ function planned(input: LoadInput, top: ZPath): string {
   const rate = (perSecond: number): string =>
     perSecond === Infinity ? l10n.t('as many as possible') : `${short(perSecond)}/s`;
   const log = logBytesOf(top, input, writes * seconds);
-  const written = short(Math.min(log, mostLogBytes) / 1e9);
+  const written = formatQuantity(log > mostLogBytes ? mostLogBytes : significant(log), BYTES);
   const load = l10n.t(
     'sessions: {0}, znodes: {1} of {2} bytes below {3}, writes: {4}, reads: {5}, for {6} s.',
     ...[sessions, znodes, sizeBytes, top, rate(writes), rate(reads), short(seconds)],
   );
   const end =
     log > mostLogBytes
-      ? l10n.t('It stops when each server has written {0} GB of log (--log-limit).', written)
-      : l10n.t('Each server will write {0} GB of log.', written);
+      ? l10n.t('It stops when each server has written {0} of log (--log-limit).', written)
+      : l10n.t('Each server will write {0} of log.', written);
   return `${load} ${end}`;
 }
 

@@ -47,7 +47,7 @@ describe('zkw load', () => {
       code: 0,
       all: { seconds: 3, errors: 0, writes: { offered: 50 }, reads: { offered: 200 } },
     });
-    expect(found.stderr).toMatch(/^zkw: sessions: 5, znodes: 100 .* 0\.000\d+ GB of log\.\n/);
+    expect(found.stderr).toMatch(/^zkw: sessions: 5, znodes: 100 .* \d{3} kB of log\.\n/);
     // Each of the 6 connections reads twice at its beginning, and one the list of the members.
     expect([seen(SET_DATA), seen(GET_DATA)]).toEqual([150, 600 + 6 * 2 + 1]);
     await nothingLeft();
