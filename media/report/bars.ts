@@ -41,10 +41,7 @@ function row(
   partOf: (value: number) => number,
   limit: number | undefined,
 ): HTMLTableRowElement {
-  const fillBar = element('span', { className: `fill ${bar.state}` });
-  fillBar.style.width = `${100 * Math.min(1, partOf(bar.value))}%`;
-  const track = element('span', { className: 'track' }, fillBar);
-  track.setAttribute('aria-hidden', 'true');
+  const track = trackOf(bar.state, partOf(bar.value));
   if (limit !== undefined) {
     const mark = element('span', { className: 'mark' });
     mark.style.left = `${100 * partOf(limit)}%`;
@@ -63,4 +60,13 @@ function row(
     element('td', { className: 'bar-cell' }, track, value),
     element('td', { className: 'note' }, bar.note),
   );
+}
+
+/** A bar that fills a part of its track, 0 to 1. Its number is in a text beside it. */
+export function trackOf(state: string, part: number): HTMLElement {
+  const fill = element('span', { className: `fill ${state}` });
+  fill.style.width = `${100 * Math.max(0, Math.min(1, part))}%`;
+  const track = element('span', { className: 'track' }, fill);
+  track.setAttribute('aria-hidden', 'true');
+  return track;
 }

@@ -14,7 +14,7 @@ import type { Disclosures } from '../shared/disclosure';
 import { element } from '../shared/dom';
 import { table } from '../shared/table';
 import { tell } from './api';
-import { barTable } from './bars';
+import { barTable, trackOf } from './bars';
 import { axisText, CurvePicture } from './curves';
 import type { Figures } from './figures';
 import { nearest } from './scales';
@@ -180,15 +180,8 @@ function caseCard(
 /** A bar that ends at its mark when nothing changes, and is full at three times as much. */
 function change(factor: number | undefined, holds: boolean): HTMLElement[] {
   if (factor === undefined) return [];
-  const bar = element('span', { className: factor > 1 && !holds ? 'fill over' : 'fill planned' });
-  bar.style.width = `${(100 * Math.min(3, factor)) / 3}%`;
-  const track = element(
-    'span',
-    { className: 'track' },
-    bar,
-    element('span', { className: 'mark' }),
-  );
-  track.setAttribute('aria-hidden', 'true');
+  const track = trackOf(factor > 1 && !holds ? 'over' : 'planned', factor / 3);
+  track.append(element('span', { className: 'mark' }));
   return [track];
 }
 
@@ -208,10 +201,7 @@ export function adviceSection({ plan, figures }: Parts): HTMLElement {
 
 function adviceItem(one: ReportAdvice, figures: Figures): HTMLLIElement {
   const { effort, text, label, basis, before, after, gain, price } = one;
-  const bar = element('span', { className: 'fill planned' });
-  bar.style.width = `${100 * Math.max(0, Math.min(1, gain))}%`;
-  const track = element('span', { className: 'track' }, bar);
-  track.setAttribute('aria-hidden', 'true');
+  const track = trackOf('planned', gain);
   const percent = signedPercent(-gain);
   return element(
     'li',
