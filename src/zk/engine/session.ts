@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { asError } from '../../base/assert';
+import { within } from '../../base/async';
 import { Emitter } from '../../base/event';
 import type { ConnectionState, Credential } from '../client';
 import { connectFailure, type ConnectFailure } from '../connectFailure';
@@ -164,10 +164,7 @@ export class Session implements LinkOwner {
     if (!link) return;
     for (const request of link.connection.pending()) request.failWith('Closed', 'client closed');
     const confirmed = link.call(closeSession, undefined).catch(() => {});
-    const late = new AbortController();
-    const patience = sleep(CLOSE_MS, undefined, { signal: late.signal }).catch(() => {});
-    await Promise.race([confirmed, link.ended, patience]);
-    late.abort();
+    await within(CLOSE_MS, Promise.race([confirmed, link.ended]));
     link.connection.close(new Error('the client was closed'));
   }
 
