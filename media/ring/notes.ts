@@ -1,8 +1,8 @@
 import { select } from 'd3';
+import { fixedPercent } from '../../src/domain/numbers';
 import type { RingEvent, RingSnapshot } from '../../src/protocol/ring';
 import { element, setText } from '../shared/dom';
 import { fill } from '../shared/text';
-import { percent } from './numbers';
 
 /** Title and message, and what is said in lists: warnings, problems, events. */
 export class Notes {
@@ -37,10 +37,10 @@ export class Notes {
     this.eventList.classList.toggle('hidden', events.length === 0);
     setText(this.noEvents, events.length === 0 ? strings.noEvents : '');
     const textOf = ({ time, text, moved, of }: RingEvent): string => {
-      const clock = new Date(time).toLocaleTimeString();
+      const clock = new Date(time).toLocaleTimeString(document.documentElement.lang);
       if (moved === undefined) return `${clock} ${text}`;
       const what = of === 'keys' ? strings.keysOfEventMoved : strings.moved;
-      return `${clock} ${text}, ${fill(what, percent(moved))}`;
+      return `${clock} ${text}, ${fill(what, fixedPercent(moved))}`;
     };
     select(this.eventList)
       .selectAll<HTMLLIElement, RingEvent>('li')

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { isObject } from '../base/json';
 import { get, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { randomUUID } from 'node:crypto';
@@ -223,11 +224,11 @@ export function parseExactJson(text: string): unknown {
     if (key === '__proto__') return undefined;
     if (typeof value === 'string' && value.startsWith(mark))
       return BigInt(value.slice(mark.length));
-    return isPlainObject(value) ? withoutPrototype(value) : value;
+    return isObject(value) ? withoutPrototype(value) : value;
   }) as unknown;
 }
 
-function isPlainObject(value: unknown): value is object {
+function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 

@@ -1,5 +1,6 @@
+import { isObject, type JsonObject } from '../../base/json';
+
 type Json = unknown;
-type Members = Readonly<Record<string, Json>>;
 
 /** What tells the items of a list apart: panels, template variables, queries. */
 const KEYS = ['id', 'name', 'refId'] as const;
@@ -8,7 +9,7 @@ const KEYS = ['id', 'name', 'refId'] as const;
 const STARTS = ['schemaVersion', 'timezone', 'refresh', 'time', 'gridPos'];
 
 /**
- * Members of `text` in place of those in `now`; members that only `now` has stay. Items of lists are
+ * JsonObject of `text` in place of those in `now`; members that only `now` has stay. Items of lists are
  * matched by their `id`, `name` or `refId`, tags by themselves, and those that only `now` has stay in
  * their places, as does what `STARTS` names. Undefined when `now` is no JSON object with the same
  * `uid`: it is another dashboard.
@@ -16,7 +17,7 @@ const STARTS = ['schemaVersion', 'timezone', 'refresh', 'time', 'gridPos'];
 export function mergeJson(now: string, text: string): string | undefined {
   const old = parsed(now);
   const fresh = parsed(text);
-  if (!isMembers(old) || !isMembers(fresh) || old['uid'] !== fresh['uid']) return undefined;
+  if (!isObject(old) || !isObject(fresh) || old['uid'] !== fresh['uid']) return undefined;
   const merged = mergeAny(old, fresh);
   // Only the layout of the file differs: leave it alone.
   if (JSON.stringify(merged) === JSON.stringify(old)) return now;
@@ -25,7 +26,7 @@ export function mergeJson(now: string, text: string): string | undefined {
 
 function mergeAny(old: Json, fresh: Json, name = ''): Json {
   if (old !== undefined && STARTS.includes(name)) return old;
-  if (isMembers(old) && isMembers(fresh)) {
+  if (isObject(old) && isObject(fresh)) {
     const names = new Set([...Object.keys(old), ...Object.keys(fresh)]);
     return Object.fromEntries(
       [...names].map((one) => [
@@ -53,16 +54,13 @@ function mergeItems(old: readonly Json[], fresh: readonly Json[], key: string): 
   return [...kept, ...missing.values()];
 }
 
-const memberOf = (members: Members, name: string): Json =>
+const memberOf = (members: JsonObject, name: string): Json =>
   Object.hasOwn(members, name) ? members[name] : undefined;
 
 function keyOf(item: Json, key: string): string | number | undefined {
-  const value = isMembers(item) ? memberOf(item, key) : undefined;
+  const value = isObject(item) ? memberOf(item, key) : undefined;
   return typeof value === 'string' || typeof value === 'number' ? value : undefined;
 }
-
-const isMembers = (value: Json): value is Members =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 const isList = (value: Json): value is readonly Json[] => Array.isArray(value);
 

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
-import type { Problem } from '../problem';
+import { isObject, type JsonObject } from '../../base/json';
+import { sumOf } from '../math/arithmetic';
+import { problem, type Problem } from '../problem';
 import type { Assignment, AssignmentKind, Server } from './types';
 
 /** Checks of assignments, which come from files and from znodes. */
 const MAX_ENTRIES = 1_000_000;
 const SLOTS: Readonly<Record<string, number>> = { 'redis-cluster': 16_384, codis: 1024 };
-
-type Entry = Readonly<Record<string, unknown>>;
 
 /**
  * The assignment in parsed JSON: an object with a list `slots`, `partitions`, `ranges` or `tokens`,
@@ -17,26 +17,26 @@ export function parseAssignment(
   kind: AssignmentKind,
   value: unknown,
 ): Assignment | Problem[] {
-  const list = isEntry(value) ? value[kind] : undefined;
+  const list = isObject(value) ? value[kind] : undefined;
   if (!Array.isArray(list) || list.length === 0) {
     return [
-      problem('assignment.shape', l10n.t('The assignment needs a "{0}" list.', kind), 'assignment'),
+      problem('assignment.shape', 'assignment', l10n.t('The assignment needs a "{0}" list.', kind)),
     ];
   }
   if (list.length > MAX_ENTRIES) {
     const message = l10n.t('At most {0} entries can be read.', MAX_ENTRIES);
-    return [problem('assignment.tooMany', message, `assignment.${kind}`)];
+    return [problem('assignment.tooMany', `assignment.${kind}`, message)];
   }
   const check = checks[kind];
   const slots = SLOTS[presetId] ?? 0;
   for (const [i, entry] of list.entries()) {
     const message = check(entry, slots);
     if (message === undefined) continue;
-    return [problem('assignment.entry', message, `assignment.${kind}[${i}]`)];
+    return [problem('assignment.entry', `assignment.${kind}[${i}]`, message)];
   }
   if (kind === 'slots' && slotCount(list) > slots) {
     const message = l10n.t('The slots overlap: they add up to more than {0}.', slots);
-    return [problem('assignment.overlap', message, 'assignment.slots')];
+    return [problem('assignment.overlap', 'assignment.slots', message)];
   }
   // Each entry has passed the check of its kind.
   return { [kind]: list };
@@ -44,11 +44,11 @@ export function parseAssignment(
 
 /** Slots in all ranges together; entries are checked. */
 const slotCount = (list: readonly unknown[]): number =>
-  (list as NonNullable<Assignment['slots']>).reduce((sum, { from, to }) => sum + to - from + 1, 0);
+  sumOf(list as NonNullable<Assignment['slots']>, ({ from, to }) => to - from + 1);
 
 const checks: Record<AssignmentKind, (entry: unknown, slots: number) => string | undefined> = {
   slots: (entry, slots) => {
-    const { from, to, owner } = isEntry(entry) ? entry : {};
+    const { from, to, owner } = isObject(entry) ? entry : {};
     const isSlot = (slot: unknown): slot is number =>
       typeof slot === 'number' && Number.isInteger(slot) && slot >= 0 && slot < slots;
     if (!isSlot(from) || !isSlot(to) || from > to) {
@@ -61,7 +61,7 @@ const checks: Record<AssignmentKind, (entry: unknown, slots: number) => string |
       ? undefined
       : l10n.t('A partition needs the address of its leader, or null.'),
   ranges: (entry) => {
-    const { from, to, name, owner } = isEntry(entry) ? entry : {};
+    const { from, to, name, owner } = isObject(entry) ? entry : {};
     const isBound = (bound: unknown): bound is string =>
       typeof bound === 'string' && /^[0-9a-f]{1,8}$/i.test(bound);
     if (!isBound(from) || !isBound(to) || (parseInt(from, 16) | 0) > (parseInt(to, 16) | 0)) {
@@ -73,7 +73,7 @@ const checks: Record<AssignmentKind, (entry: unknown, slots: number) => string |
     return owner === undefined || isName(owner) ? undefined : l10n.t('"owner" must be an address.');
   },
   tokens: (entry) => {
-    const { token, owner } = isEntry(entry) ? entry : {};
+    const { token, owner } = isObject(entry) ? entry : {};
     const isToken =
       typeof token === 'string' &&
       /^-?\d{1,19}$/.test(token) &&
@@ -83,14 +83,7 @@ const checks: Record<AssignmentKind, (entry: unknown, slots: number) => string |
   },
 };
 
-const isEntry = (value: unknown): value is Entry =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 const isName = (value: unknown): value is string => typeof value === 'string' && value !== '';
-const problem = (code: string, message: string, where: string): Problem => ({
-  code,
-  message,
-  where,
-});
 
 /** The owners that an assignment names, each once, in its order. */
 export function assignmentOwners(assignment: Assignment): string[] {
@@ -110,6 +103,6 @@ export function unknownOwners(assignment: Assignment, servers: readonly Server[]
     .filter((owner) => !known.has(owner))
     .slice(0, 5)
     .map((owner) =>
-      problem('assignment.owner', l10n.t('"{0}" is not one of the servers.', owner), 'assignment'),
+      problem('assignment.owner', 'assignment', l10n.t('"{0}" is not one of the servers.', owner)),
     );
 }

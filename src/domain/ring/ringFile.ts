@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { isObject } from '../../base/json';
+import { messageOf } from '../../base/assert';
 import type { RingChoices } from './choices';
 import { parseChoices } from './parseChoices';
 import { RING_FIELD } from './ringFields';
@@ -66,7 +67,7 @@ function parseJson(text: string): { readonly json: unknown } | string {
   try {
     return { json: JSON.parse(text.replace(/^\ufeff/, '')) };
   } catch (error) {
-    return l10n.t('This is not valid JSON: {0}', error instanceof Error ? error.message : '');
+    return l10n.t('This is not valid JSON: {0}', messageOf(error));
   }
 }
 

@@ -1,8 +1,10 @@
+import { sum } from '../../math/arithmetic';
 import { atLeast, binomial, type Counts, convolve } from './binomial';
 import { tolerated } from '../../quorum';
 
 /** A mean year of 365.25 days. */
-export const MINUTES_A_YEAR = 525_960;
+export const HOURS_A_YEAR = 8766;
+export const MINUTES_A_YEAR = 60 * HOURS_A_YEAR;
 
 /**
  * The probability that a majority is missing, with zones that fail as a whole: `layout` counts the voters of each zone, a zone is down
@@ -13,7 +15,7 @@ export function zonesUnavailability(
   serverDown: number,
   zoneDown: number,
 ): number {
-  const voters = layout.reduce((sum, count) => sum + count, 0);
+  const voters = sum(layout);
   const down = layout.reduce<Counts>(
     (sum, count) => convolve(sum, downInZone(count, serverDown, zoneDown)),
     [1],

@@ -1,5 +1,4 @@
 import { problem, type Problem } from '../../problem';
-import type { Unit } from '../../numbers';
 import {
   choice,
   group,
@@ -12,6 +11,7 @@ import {
   text,
 } from '../../fields/fields';
 import { readField } from '../../fields/readField';
+import { significant, type Unit } from '../../numbers';
 
 /** What an exam asks of a plan, in this order. */
 export const PROMISES = [
@@ -107,7 +107,7 @@ export function marked(promise: ExamPromise, measured: number, machine: Machine)
     ? measured >= predicted * (1 - part) - least
     : measured <= predicted * (1 + part) + least;
   const missed = isDisturbed(machine) ? 'unknown' : 'missed';
-  return { ...promise, measured: Number(measured.toPrecision(4)), mark: isKept ? 'kept' : missed };
+  return { ...promise, measured: significant(measured, 4), mark: isKept ? 'kept' : missed };
 }
 
 /** Reads a `*.zkexam.json`. */

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { GIB, MIB } from '../../numbers';
 import { presets } from '../../placement/presets';
 import {
   choice,
@@ -14,8 +15,6 @@ import {
   options,
 } from '../../fields/fields';
 
-const MIB = 2 ** 20;
-const GIB = 2 ** 30;
 /** Less memory or disk than this is a number without its unit. */
 const LEAST_STORAGE = 16 * MIB;
 

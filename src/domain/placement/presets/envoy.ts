@@ -1,11 +1,12 @@
 import * as l10n from '@vscode/l10n';
+import { sumOf } from '../../math/arithmetic';
 import { remainder } from '../hashes/limbs';
 import { murmur2x64 } from '../hashes/murmur64';
 import { xxHash64 } from '../hashes/xxHash64';
 import { type Member } from '../division/points';
 import { Table } from '../division/table';
 import { encodeUtf8 } from '../../textCoding';
-import type { Problem } from '../../problem';
+import { problem, type Problem } from '../../problem';
 import { scaledPoints } from './counts';
 import { XXH64 } from './hashNames';
 import { choice, number, text, whole } from './options';
@@ -57,16 +58,19 @@ function inOrder(
 
 /** Maglev's table, hosts sorted by hash key, lighter ones skipping turns (maglev_lb.cc). */
 function maglevCells(members: readonly Member[], size: number): Int32Array | Problem[] {
-  const problem = (code: string, message: string): Problem[] => [
-    { code, message, where: 'options.table_size' },
-  ];
+  const where = 'options.table_size';
   if (!isPrime(size))
-    return problem('maglev.prime', l10n.t('The table size {0} is not a prime number.', size));
+    return [
+      problem('maglev.prime', where, l10n.t('The table size {0} is not a prime number.', size)),
+    ];
   if (members.length * size > MAX_TURNS) {
-    return problem(
-      'maglev.size',
-      l10n.t('This table is too large for that many servers. Choose a smaller one.'),
-    );
+    return [
+      problem(
+        'maglev.size',
+        where,
+        l10n.t('This table is too large for that many servers. Choose a smaller one.'),
+      ),
+    ];
   }
   const hosts = [...members].sort(byHashKey).map((member) => {
     const key = encodeUtf8(hashKey(member));
@@ -83,7 +87,7 @@ function maglevCells(members: readonly Member[], size: number): Int32Array | Pro
       target: 0,
     };
   });
-  const sum = hosts.reduce((total, { weight }) => total + weight, 0);
+  const sum = sumOf(hosts, ({ weight }) => weight);
   for (const host of hosts) host.weight /= sum;
   const most = hosts.reduce((high, { weight }) => Math.max(high, weight), 0);
   const cells = new Int32Array(size).fill(-1);
