@@ -78,12 +78,12 @@ function textOf({ moved, error, needless, keyCount, servers }: Report): string {
   return `${keyCount ? '\n' : ''}${lines.join('\n')}\n`;
 }
 
-/** For the description of a pull request: only servers that gain or lose anything. */
+/** For the description of a pull request, so in English: only servers that gain or lose anything. */
 function markdownOf({ moved, needless, keyCount, servers }: Report): string {
   const rows = servers.filter(({ gains, loses }) => gains > 0 || loses > 0);
   const lines = [
     `**${percent(moved)} of all keys move${needless ? `, ${percent(needless.share)} needlessly` : ''}.**`,
-    ...(keyCount ? [`Of ${keyCount.keys} keys these are ${keyCount.movedKeys}.`] : []),
+    ...(keyCount ? [`That is ${keyCount.movedKeys} of ${keyCount.keys} keys.`] : []),
     ...(needless ? ['', plain(`${needless.cause} ${needless.fix}`)] : []),
     ...(rows.length > 0 ? ['', '| server | gains | loses |', '| --- | ---: | ---: |'] : []),
     ...rows.map(

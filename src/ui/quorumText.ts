@@ -47,7 +47,6 @@ export function describeNoQuorum(
   const { voters, needed } = quorum;
   const silent = silentVoters(sample);
   const running = runningVoters(sample);
-  const detail = l10n.t('Writes are not possible until then. {0}', describeNeed(quorum));
   const names = silent.slice(0, MOST_NAMES).join(l10n.t(' or '));
   const text = (): string => {
     if (running >= (needed ?? voters)) {
@@ -73,7 +72,7 @@ export function describeNoQuorum(
           names,
         );
   };
-  return { text: text(), detail };
+  return { text: text(), detail: describeNeed(quorum) };
 }
 
 /** Groups where they decide, else voters: those that run, while there is no quorum. */
@@ -96,7 +95,7 @@ function describeVotes(quorum: QuorumState, running: number): string {
 }
 
 /** What writes wait for. */
-export function describeNeed({ groups, needed }: QuorumState): string {
+function describeNeed({ groups, needed }: QuorumState): string {
   if (groups !== undefined) {
     return groups.of === 1
       ? l10n.t('Writes wait until more than half of the voting weight is back.')

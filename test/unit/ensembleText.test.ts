@@ -4,7 +4,7 @@ import type { VoteRule } from '../../src/domain/metrics/voteGroups';
 import { serverWindow } from '../../src/domain/metrics/serverWindow';
 import { factsOf } from '../../src/ui/ensemble/facts';
 import { describeMember, milliseconds } from '../../src/ui/ensemble/text';
-import { describeNeed, describeQuorum } from '../../src/ui/quorumText';
+import { describeNoQuorum, describeQuorum } from '../../src/ui/quorumText';
 import {
   answered,
   electing,
@@ -59,7 +59,7 @@ describe('rows of the Ensemble view', () => {
   ] as const)('say how it stands where votes don’t count alike: %#', (votes, members, expected) => {
     const sample = { ...ensembleOf(...members), votes };
     expect(describeQuorum(sample, quorumOf(sample))).toBe(expected);
-    expect(describeNeed(quorumOf(sample))).not.toMatch(/undefined|\d voters/);
+    expect(describeNoQuorum(sample, quorumOf(sample)).detail).not.toMatch(/undefined|\d voters/);
   });
 
   it('say what a server is and how quick', () => {

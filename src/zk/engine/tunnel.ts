@@ -139,7 +139,7 @@ export const isMissing = (error: unknown): boolean =>
 /** What to do about it, which the system doesn't say. */
 export function notFound(command = ''): Error {
   const message = l10n.t(
-    'The command {0} was not found. Install it, or add its folder to PATH, then restart VS Code.',
+    'The command {0} was not found. Install it, or add its folder to PATH, then restart VS Code or your terminal.',
     command,
   );
   return Object.assign(new Error(message), { code: 'ENOENT' });

@@ -24,7 +24,7 @@ export async function* exportTree(
   yield* formatTree(liveTree(client, top, { pacer, onZnode }), {
     title: [
       `Znodes of ${name} ${top}`,
-      `Read one after the other from zxid ${zxid()} on: this is no snapshot.`,
+      `Read sequentially starting at zxid ${zxid()}; this is not a snapshot.`,
     ],
     digestIds,
     end: () => [`Read up to zxid ${zxid()}.`],

@@ -38,7 +38,7 @@ export const dubbo = profile({
       ),
       burstWrites: counted(
         instances * (registered + 2),
-        l10n.t('1 for each interface that an instance offers or uses'),
+        l10n.t('1 for each interface that an instance offers or uses, plus 2 per instance'),
       ),
       biggestBytes: estimated(1000, l10n.t('a rule; addresses are stored in znode names')),
       mostChildren: measured(largestService, l10n.t('providers of an interface; 1,700 fit')),

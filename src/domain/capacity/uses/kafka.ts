@@ -24,7 +24,7 @@ export const kafka = profile({
     burstReads: estimated(2 * partitions + topics, l10n.t('a new controller reads everything')),
     burstWrites: estimated(
       4 * partitions * replicas,
-      l10n.t('4 for each partition of a broker that restarts'),
+      l10n.t('4 per replica of each partition, when all brokers restart'),
     ),
     biggestBytes: estimated(
       20 * largestTopic,
