@@ -1,4 +1,5 @@
 import { Worker } from 'node:worker_threads';
+import * as l10n from '@vscode/l10n';
 import type { Texts } from '../domain/language';
 import type { ZPath } from '../domain/znode/path';
 import type { Content } from './contents';
@@ -106,7 +107,7 @@ export async function startSandbox(options: SandboxOptions): Promise<Sandbox> {
   });
   let isStopped = false;
   let isOver = false;
-  let why = 'its thread has ended';
+  let why = l10n.t('the worker thread has ended');
   worker.on('error', (error) => (why = String(error)));
   worker.on('exit', () => {
     isOver = true;

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import { isServerPrincipal } from '../domain/connectionEntry';
 import type { ClientOptions, SaslOptions, TlsOptions } from './client';
 import { isLoopback, type ConnectString } from './connectString';
@@ -35,7 +36,7 @@ export function linkOptions(given: LinkArguments, env: SecretVariables): LinkOpt
   if (typeof tls === 'string') return tls;
   // A password may have spaces at its ends.
   const identities = (env.ZKW_AUTH ?? '').split(/\r?\n/).filter((line) => line !== '');
-  if (!identities.every(isLogin)) return 'ZKW_AUTH takes user:password, one on each line';
+  if (!identities.every(isLogin)) return l10n.t('ZKW_AUTH takes user:password, one per line');
   const sasl = saslOptions(given, env.ZKW_SASL);
   if (typeof sasl === 'string') return sasl;
   return {
@@ -54,15 +55,15 @@ function saslOptions(
 ): SaslOptions | string | undefined {
   const [, username, password] = LOGIN.exec(secret ?? '') ?? [];
   const login = username !== undefined && password !== undefined && { username, password };
-  if (secret && !login) return 'ZKW_SASL takes user:password';
+  if (secret && !login) return l10n.t('ZKW_SASL takes user:password');
   if (!kerberos && serverPrincipal === undefined) {
     return login ? { mechanism: 'DIGEST-MD5', ...login } : undefined;
   }
   if (login && !/.@./.test(login.username)) {
-    return 'ZKW_SASL takes user@REALM:password for Kerberos';
+    return l10n.t('ZKW_SASL takes user@REALM:password for Kerberos');
   }
   if (serverPrincipal !== undefined && !isServerPrincipal(serverPrincipal)) {
-    return '--server-principal takes a name such as zookeeper/zk.example.com';
+    return l10n.t('--server-principal takes a name such as zookeeper/zk.example.com');
   }
   return {
     mechanism: 'GSSAPI',
@@ -94,11 +95,13 @@ function tlsOptions(
   const { ca, cert, key, pfx, 'insecure-server-name': insecure = false } = given;
   const files = [ca, cert, key, pfx];
   if (!given.tls && !insecure && files.every((file) => file === undefined)) return undefined;
-  if (files.includes('')) return '--ca, --cert, --key and --pfx take a file';
+  if (files.includes('')) return l10n.t('--ca, --cert, --key, and --pfx each take a file');
   if (pfx !== undefined && (cert ?? key) !== undefined) {
-    return '--pfx has certificate and key, so it goes without --cert and --key';
+    return l10n.t(
+      '--pfx contains the certificate and key, so it cannot be used with --cert or --key',
+    );
   }
-  if (key !== undefined && cert === undefined) return '--key needs --cert';
+  if (key !== undefined && cert === undefined) return l10n.t('--key requires --cert');
   return {
     ...(ca !== undefined && { caFile: ca }),
     ...(cert !== undefined && { certFile: cert }),

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import { DisposableStore, type Disposable } from '../base/disposable';
 import { childPath, type ZPath } from '../domain/znode/path';
 import { sameStat, type ZnodeStat } from '../domain/znode/stat';
@@ -49,7 +50,7 @@ export class Subtree implements Disposable {
     await this.add(this.root);
     this.firstReport = 'created';
     if (!(await this.model.stat(this.root))) {
-      throw new ZkError('NoNode', `${this.root} does not exist`, this.root);
+      throw new ZkError('NoNode', l10n.t('{0} does not exist', this.root), this.root);
     }
   }
 

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import { Coalescer, Limiter } from '../base/async';
 import { DisposableStore, toDisposable, type Disposable } from '../base/disposable';
 import { Emitter } from '../base/event';
@@ -105,7 +106,7 @@ export class ZnodeModel implements Disposable {
   async children(path: ZPath): Promise<readonly string[]> {
     const known = await this.ensure(path, 'children');
     if (known.names) return known.names;
-    throw known.error ?? new ZkError('NoNode', `${path} does not exist`, path);
+    throw known.error ?? new ZkError('NoNode', l10n.t('{0} does not exist', path), path);
   }
 
   /** The stat, from memory while it is held; undefined when there is no such znode. */

@@ -41,7 +41,7 @@ describe('D13: what is not the protocol is an error with a reason', () => {
       Buffer.from(`00000010${'00'.repeat(12)}ffffff89`, 'hex'),
       /NotReadOnly/,
     ],
-    ['nothing, and closes', Buffer.alloc(0), /it hung up at once/],
+    ['nothing, and closes', Buffer.alloc(0), /closed the connection immediately/],
   ];
   test.each(answers)('%s', async (_, answer, reason) => {
     const address = await fake({ onConnect: ({ socket }) => socket.end(answer) });

@@ -86,7 +86,7 @@ describe('a lost connection', () => {
     proxy.freeze();
     const error = await errorOf(watched.client.getData(ROOT));
     expect(error).toMatchObject({ code: 'ConnectionLoss' });
-    expect(String(error)).toContain('nothing heard from the server');
+    expect(String(error)).toContain('no response from the server');
     proxy.cutAll();
     proxy.resume();
     await backAgain(watched);
@@ -303,7 +303,7 @@ describe('connecting', () => {
     const { client } = newClient(proxy.connectString, { connectTimeoutMs: 2_000 });
     const error = await errorOf(client.connect());
     expect(error).toMatchObject({ code: 'ConnectionLoss' });
-    expect(String(error)).toContain('no greeting from the server in 2000 ms');
+    expect(String(error)).toContain('did not answer the handshake within 2000 ms');
   });
 
   test('D17: a refused connection says so, and is tried again', async () => {

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import { toHex32, toHex64 } from './hashes/limbs';
 import { newSink } from './division/points';
 import { nameIn } from './members';
@@ -25,11 +26,11 @@ export function explainKey(placement: PlacedKeys, key: Uint8Array): Explanation 
     .map((server) => nameIn(preset, server))
     .join(', ');
   const sentence = [
-    `${rules.key.name} of ${part.length} bytes = 0x${hashHex}`,
-    point && `point ${point.virtualNode ?? ''} at 0x${point.pointHex}`,
-    cell !== undefined && `cell ${cell}`,
-    owner < 0 ? `answer ${answer}` : `server ${answer}`,
-    names !== '' && `then ${names}`,
+    l10n.t('{0} of {1} bytes = 0x{2}', rules.key.name, part.length, hashHex),
+    point && l10n.t('point {0} at 0x{1}', point.virtualNode ?? '', point.pointHex),
+    cell !== undefined && l10n.t('cell {0}', cell),
+    owner < 0 ? l10n.t('answer {0}', answer) : l10n.t('server {0}', answer),
+    names !== '' && l10n.t('then {0}', names),
   ];
   return {
     keyHex: hex(key),

@@ -12,7 +12,7 @@ const LANGUAGE_NAMES: Readonly<Record<string, string>> = {
   xml: 'XML',
   plaintext: '',
   properties: 'properties',
-  shellscript: 'shell script',
+  shellscript: l10n.t('shell script'),
 };
 
 /**

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import { Emitter } from '../../base/event';
 import type { AclEntry } from '../../domain/znode/acl';
 import type { ZPath } from '../../domain/znode/path';
@@ -111,12 +112,11 @@ export class Writer {
     if (refusal) {
       tell(refusal);
       const [path] = entry.paths;
-      const why = refusal === 'readOnlyConnection' ? 'this connection' : 'the server';
-      throw new ZkError(
-        'NotReadOnly',
-        `${entry.operation} ${path ?? ''}: ${why} is read-only`,
-        path,
-      );
+      const why =
+        refusal === 'readOnlyConnection'
+          ? l10n.t('this connection is read-only')
+          : l10n.t('the server is read-only');
+      throw new ZkError('NotReadOnly', `${entry.operation} ${path ?? ''}: ${why}`, path);
     }
     try {
       const result = await send();

@@ -11,6 +11,7 @@ import { JuteWriter } from './juteWriter';
 import { OpCode, Xid } from './protocol';
 import type { Request } from './request';
 import type { Readable } from 'node:stream';
+import * as l10n from '@vscode/l10n';
 
 /** What happens on a connection, in the server's order. */
 export interface ConnectionListener {
@@ -75,7 +76,9 @@ export class Connection {
       this.close(isAlert(cause) ? cause : new ClosedByServer(cause.message, { cause })),
     );
     for (const ending of ['end', 'close']) {
-      socket.on(ending, () => this.close(new ClosedByServer('the server closed the connection')));
+      socket.on(ending, () =>
+        this.close(new ClosedByServer(l10n.t('the server closed the connection'))),
+      );
     }
     this.message((w) => writeConnectRequest(w, greeting));
     this.flush();
@@ -99,7 +102,7 @@ export class Connection {
   /** Collects a request for the next `flush`; one that is too large fails right here. */
   send(request: Request): boolean {
     if (this.isClosed) {
-      request.failWith('ConnectionLoss', 'the connection is closed');
+      request.failWith('ConnectionLoss', l10n.t('the connection is closed'));
       return false;
     }
     const { operation, args } = request;
@@ -142,7 +145,8 @@ export class Connection {
     this.heartbeat = new Heartbeat(
       sessionTimeoutMs,
       () => this.ping(),
-      (silentMs) => this.close(new Error(`nothing heard from the server for ${silentMs} ms`)),
+      (silentMs) =>
+        this.close(new Error(l10n.t('no response from the server for {0} ms', silentMs))),
     );
   }
 
@@ -215,8 +219,8 @@ export class Connection {
     }
     const request = (xid === Xid.auth ? this.authInFlight : this.inFlight).shift();
     if (request?.xid !== xid) {
-      request?.failWith('ConnectionLoss', 'the reply to another request came');
-      throw new ZkError('MarshallingError', `reply ${xid} where ${request?.xid} was expected`);
+      request?.failWith('ConnectionLoss', l10n.t('received the reply to a different request'));
+      throw new ZkError('MarshallingError', l10n.t('received reply {0} out of order', xid));
     }
     this.heartbeat?.received();
     if (zxid > 0n) this.lastZxid = zxid;
@@ -239,7 +243,11 @@ function isRewatch(opCode: number): boolean {
 }
 
 function tooLarge(request: Request, bytes: number, limit: number): ZkError {
-  const why = `the request has ${bytes} bytes, the server takes ${limit} (jute.maxbuffer)`;
+  const why = l10n.t(
+    'the request is {0} bytes, but the server accepts at most {1} (jute.maxbuffer)',
+    bytes,
+    limit,
+  );
   return new ZkError('RequestTooLarge', `${request.describe()}: ${why}`, request.path);
 }
 

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import * as l10n from '@vscode/l10n';
 import { abortable } from '../../base/async';
 import type { ConnectFailure } from '../connectFailure';
 import type { HostPort } from '../connectString';
@@ -97,7 +98,7 @@ export class Dialer {
       (host) => {
         this.hosts.prefer(host);
         this.failures = 0;
-        link.connection.close(new Error('a server that takes writes was found'));
+        link.connection.close(new Error(l10n.t('found a server that accepts writes')));
       },
       () => {},
     );
@@ -202,14 +203,24 @@ async function whyHungUp(
     message: `${failure.server}: ${why}`,
   });
   if (plain === 'answers' || plain === 'NotServing') {
-    return because('speaksNoTls', 'the port does not speak TLS, which is on for this connection');
+    return because(
+      'speaksNoTls',
+      l10n.t('the port does not use TLS, but TLS is on for this connection'),
+    );
   }
-  if (!tls && answer === 'Timeout') return because('speaksTls', 'the port seems to expect TLS');
+  if (!tls && answer === 'Timeout')
+    return because('speaksTls', l10n.t('the port seems to expect TLS'));
   switch (plain ?? answer) {
     case 'NotServing':
-      return because('notServing', 'it runs, but serves no clients now: it has no quorum');
+      return because(
+        'notServing',
+        l10n.t('the server is running, but not serving clients: it has no quorum'),
+      );
     case 'NoAnswer':
-      return because('tooMany', `it hung up at once: ${TOO_MANY_CONNECTIONS}`);
+      return because(
+        'tooMany',
+        l10n.t('the server closed the connection immediately: {0}', TOO_MANY_CONNECTIONS),
+      );
     default:
       return failure;
   }

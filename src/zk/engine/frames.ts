@@ -9,7 +9,7 @@ export const DEFAULT_FRAME_LIMIT = 64 * 1024 * 1024;
 /** The other side speaks TLS, which we didn't. */
 export class TlsAnswered extends ZkError {
   constructor() {
-    super('MarshallingError', 'the port speaks TLS, but TLS is off for this connection');
+    super('MarshallingError', l10n.t('the port uses TLS, but TLS is off for this connection'));
   }
 }
 

@@ -1,4 +1,5 @@
 import { createHash, createPrivateKey } from 'node:crypto';
+import * as l10n from '@vscode/l10n';
 import { get, OCTETS, SEQUENCE } from '../der';
 
 /** What a key store of Java has, in the forms that TLS takes. */
@@ -66,7 +67,7 @@ class Reader {
 
   bytes(length: number): Buffer {
     const end = this.at + length;
-    if (end > this.content.length) throw new Error('the key store is cut off');
+    if (end > this.content.length) throw new Error(l10n.t('the key store is truncated'));
     const part = this.content.subarray(this.at, end);
     this.at = end;
     return part;
@@ -92,6 +93,7 @@ function openKey(info: Buffer, password: string): string {
     if (i % SHA1_BYTES === 0) stream = hash(stream);
     plain[i] = (plain[i] ?? 0) ^ (stream[i % SHA1_BYTES] ?? 0);
   }
+  // In English, as OpenSSL says it: callers tell a wrong password by these words.
   if (!hash(plain).equals(data.subarray(-SHA1_BYTES))) throw new Error('bad password');
   const key = createPrivateKey({ key: plain, format: 'der', type: 'pkcs8' });
   return key.export({ format: 'pem', type: 'pkcs8' }).toString();

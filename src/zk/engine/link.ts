@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import * as l10n from '@vscode/l10n';
 import { ClosedByServer, Connection, type ConnectionListener } from './connection';
 import { errorWithCode, TOO_MANY_CONNECTIONS } from './dial';
 import { DEFAULT_FRAME_LIMIT } from './frames';
@@ -30,8 +31,12 @@ export class GreetingRefused extends Error {
   override readonly name = 'GreetingRefused';
 
   constructor() {
-    const why = `${TOO_MANY_CONNECTIONS}, no quorum, or expect TLS`;
-    super(`the server closed the connection without a greeting: ${why}`);
+    super(
+      l10n.t(
+        'the server closed the connection during the handshake: it may have no quorum or expect TLS, or {0}',
+        TOO_MANY_CONNECTIONS,
+      ),
+    );
   }
 }
 
@@ -61,7 +66,7 @@ export class Link implements ConnectionListener {
     this.address = `${socket.remoteAddress}:${socket.remotePort}`;
     this.connection = new Connection(socket, this, LIMITS, greeting, settings.chroot);
     const { connectTimeoutMs } = settings;
-    const late = `no greeting from the server in ${connectTimeoutMs} ms`;
+    const late = l10n.t('the server did not answer the handshake within {0} ms', connectTimeoutMs);
     this.greetingTimer = setTimeout(
       () => this.connection.close(errorWithCode('ETIMEDOUT', late)),
       connectTimeoutMs,

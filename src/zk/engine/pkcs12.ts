@@ -1,4 +1,5 @@
 import { createDecipheriv, pbkdf2Sync, X509Certificate } from 'node:crypto';
+import * as l10n from '@vscode/l10n';
 import { elements, get, numberAt, FIELD, INTEGER, OCTETS, SEQUENCE } from '../der';
 import { pem } from './javaKeyStore';
 
@@ -74,21 +75,22 @@ function readCertificates(content: Buffer, passphrase: string): string[] {
   });
 }
 
+const unsupported = (): Error =>
+  new Error(l10n.t('the encryption of this PKCS#12 file is not supported'));
+
 /** Undoes PBES2 (RFC 8018 §6.2) with PBKDF2. */
 function decrypt(info: Buffer, passphrase: string): Buffer {
   const algorithm = get(info, SEQUENCE);
-  if (get(algorithm, OBJECT).toString('hex') !== PBES2) {
-    throw new Error('the encryption of this PKCS#12 file is not supported');
-  }
+  if (get(algorithm, OBJECT).toString('hex') !== PBES2) throw unsupported();
   const [derivation, scheme] = elements(get(algorithm, SEQUENCE));
   const cipher = scheme && CIPHERS[get(scheme.content, OBJECT).toString('hex')];
-  if (!derivation || !scheme || cipher === undefined) throw new Error('unknown cipher');
+  if (!derivation || !scheme || cipher === undefined) throw unsupported();
   const settings = get(derivation.content, SEQUENCE);
   const rounds = numberAt(settings);
-  if (rounds > MOST_ROUNDS) throw new Error('too many rounds');
+  if (rounds > MOST_ROUNDS) throw unsupported();
   const prf = elements(settings).find(({ tag }) => tag === SEQUENCE);
   const hash = prf ? HASHES[get(prf.content, OBJECT).toString('hex')] : 'sha1';
-  if (hash === undefined) throw new Error('unknown hash');
+  if (hash === undefined) throw unsupported();
   const size = cipher === 'aes-256-cbc' ? 32 : 16;
   const key = pbkdf2Sync(passphrase, get(settings, OCTETS), rounds, size, hash);
   const decipher = createDecipheriv(cipher, key, get(scheme.content, OCTETS));

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import { described, ZkError } from '../errors';
 import type { Operation } from './operation';
 
@@ -56,7 +57,8 @@ export class Request<A = unknown, R = unknown> {
   }
 
   expire(): void {
-    this.fail(new ZkError('OperationTimeout', `${this.describe()}: no answer in time`, this.path));
+    const why = l10n.t('the server did not answer in time');
+    this.fail(new ZkError('OperationTimeout', `${this.describe()}: ${why}`, this.path));
   }
 
   describe(): string {

@@ -43,7 +43,7 @@ export async function authenticate(
   const { response, serverProof } = answer(challenge, settings, randomBytes(16).toString('hex'));
   const final = parseChallenge(text(await exchange(Buffer.from(response))));
   if (final.get('rspauth') !== serverProof) {
-    throw new ZkError('AuthFailed', 'sasl: the server does not know the password either');
+    throw new ZkError('AuthFailed', l10n.t('The server did not prove that it knows the password.'));
   }
 }
 
@@ -94,7 +94,8 @@ export function answer(
 
 /** Reads `key=value,key="quoted value"` (RFC 2831 §7.1) of a length that may be (§2.1.1). */
 export function parseChallenge(challenge: string): Map<string, string> {
-  if (challenge.length > 2_048) throw new ZkError('AuthFailed', 'sasl: the challenge is too long');
+  if (challenge.length > 2_048)
+    throw new ZkError('AuthFailed', l10n.t('The server’s SASL challenge is too long.'));
   const fields = new Map<string, string>();
   for (const match of challenge.matchAll(/([\w-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^,]*))/g)) {
     const [, key = '', inQuotes, plain = ''] = match;

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
 import { Emitter } from '../../base/event';
 import type { ConnectionState, Credential } from '../client';
@@ -160,29 +161,31 @@ export class Session implements LinkOwner {
   async close(): Promise<void> {
     if (this.current.kind === 'closed') return;
     const { link } = this;
-    this.finish({ kind: 'closed' }, new ZkError('Closed', 'the client was closed'));
+    const why = l10n.t('the client was closed');
+    this.finish({ kind: 'closed' }, new ZkError('Closed', why));
     if (!link) return;
-    for (const request of link.connection.pending()) request.failWith('Closed', 'client closed');
+    for (const request of link.connection.pending()) request.failWith('Closed', why);
     const confirmed = link.call(closeSession, undefined).catch(() => {});
     const late = new AbortController();
     const patience = sleep(CLOSE_MS, undefined, { signal: late.signal }).catch(() => {});
     await Promise.race([confirmed, link.ended, patience]);
     late.abort();
-    link.connection.close(new Error('the client was closed'));
+    link.connection.close(new Error(why));
   }
 
   onGreeted(link: Link, reply: ConnectReply): void {
     if (this.final) return;
     const isDue = this.identity.isDue(performance.now());
     const outcome = this.identity.greeted(link.greeting, reply);
-    if (outcome === 'refused') throw new ZkError('SessionExpired', 'no session was granted');
+    if (outcome === 'refused')
+      throw new ZkError('SessionExpired', l10n.t('no session was granted'));
     if (outcome === 'expired' || outcome === 'replaced') {
       if (!isDue) this.capabilities.convict();
       this.expire();
     }
     if (outcome === 'expired') {
       this.dialer.forgive();
-      throw new ZkError('SessionExpired', 'the session has expired');
+      throw new ZkError('SessionExpired', l10n.t('session expired'));
     }
     this.isUnproven = outcome === 'resumed';
     if (!this.isUnproven) this.dialer.granted();
@@ -203,7 +206,7 @@ export class Session implements LinkOwner {
     this.outbox.replied();
     // Before 3.6 it hangs up now, and would lose what is sent until that is seen here.
     if (code === UNIMPLEMENTED && this.capabilities.lacks(link.address, opCode)) {
-      link.connection.close(new Error('the server closed the connection'));
+      link.connection.close(new Error(l10n.t('the server closed the connection')));
     }
     // The SASL exchange itself knows better why it was refused.
     const isRefused = code === SASL_REQUIRED && name !== saslStep.name;
@@ -293,7 +296,7 @@ export class Session implements LinkOwner {
 
   private expire(): void {
     this.dialer.failures = 0;
-    this.outbox.failAll((request) => request.failWith('SessionExpired', 'the session expired'));
+    this.outbox.failAll((request) => request.failWith('SessionExpired', l10n.t('session expired')));
     this.moveTo({ kind: 'expired' });
   }
 

@@ -1,4 +1,5 @@
 import { Worker } from 'node:worker_threads';
+import * as l10n from '@vscode/l10n';
 import type { Exam } from '../../domain/capacity/exam/exam';
 import type { Texts } from '../../domain/language';
 import type { ExamStep } from './examine';
@@ -32,7 +33,7 @@ export async function runExam(
   try {
     return await new Promise<Exam>((resolve, reject) => {
       worker.once('error', reject);
-      worker.once('exit', () => reject(new Error('the thread of the exam has ended')));
+      worker.once('exit', () => reject(new Error(l10n.t('the worker thread has ended'))));
       worker.on('message', (message: FromExam) => {
         if (message.type === 'step') onStep(message.step);
         else if (message.type === 'done') resolve(message.exam);

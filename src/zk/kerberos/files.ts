@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import { ENCRYPTION_TYPES, Key } from './encryption';
 import type { KeySource, Principal, Ticket } from './tickets';
 
@@ -23,7 +24,8 @@ class Reader {
 
   take(bytes: number): Buffer {
     const end = this.at + bytes;
-    if (end > this.data.length) throw new Error('kerberos: a file is cut off');
+    if (end > this.data.length)
+      throw new Error(l10n.t('The Kerberos ticket cache or keytab is truncated.'));
     const taken = this.data.subarray(this.at, end);
     this.at = end;
     return taken;
@@ -48,7 +50,8 @@ const KEYTAB = 0x0502;
  */
 export function loginIn(data: Buffer, now: number): Ticket | undefined {
   const reader = new Reader(data);
-  if (reader.number(2) !== TICKET_FILE) throw new Error('kerberos: this is no ticket file');
+  if (reader.number(2) !== TICKET_FILE)
+    throw new Error(l10n.t('The file is not a Kerberos ticket cache.'));
   reader.block(2);
   const principal = (): Principal => {
     reader.number(4);
@@ -80,7 +83,7 @@ export function loginIn(data: Buffer, now: number): Ticket | undefined {
 /** The first user of a keytab (MIT's "keytab file format" 2), with the newest of the keys. */
 export function keytabUser(data: Buffer): { client: Principal; source: KeySource } {
   const reader = new Reader(data);
-  if (reader.number(2) !== KEYTAB) throw new Error('kerberos: this is no keytab');
+  if (reader.number(2) !== KEYTAB) throw new Error(l10n.t('The file is not a Kerberos keytab.'));
   let client: Principal | undefined;
   const keys = new Map<number, { version: number; bytes: Buffer }>();
   while (!reader.isAtEnd) {
@@ -95,7 +98,7 @@ export function keytabUser(data: Buffer): { client: Principal; source: KeySource
     const isTheirs = JSON.stringify(principal) === JSON.stringify(client);
     if (isTheirs && version >= (keys.get(type)?.version ?? 0)) keys.set(type, { version, bytes });
   }
-  if (!client) throw new Error('kerberos: the keytab is empty');
+  if (!client) throw new Error(l10n.t('The Kerberos keytab is empty.'));
   const types = ENCRYPTION_TYPES.filter((type) => keys.has(type));
   const key = (type: number): Promise<Key> =>
     Promise.resolve(new Key(type, keys.get(type)?.bytes ?? Buffer.alloc(0)));

@@ -68,7 +68,10 @@ async function signIn(
   const offer = await exchange(NOTHING);
   const [layers = 0] = await proven(() => context.unwrap(offer));
   if ((layers & NO_LAYER) === 0) {
-    throw new ZkError('AuthFailed', 'sasl: the server wants more than to know who we are');
+    throw new ZkError(
+      'AuthFailed',
+      l10n.t('The server requires SASL integrity or encryption, which is not supported.'),
+    );
   }
   await exchange(await context.wrap(CHOICE));
 }

@@ -140,4 +140,4 @@ export class OwnContext implements GssContext {
   }
 }
 
-const notProven = (): Error => new Error('kerberos: the answer is not from this server');
+const notProven = (): Error => new Error(l10n.t('the Kerberos reply is not from this server'));

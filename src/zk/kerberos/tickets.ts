@@ -1,4 +1,5 @@
 import { randomInt } from 'node:crypto';
+import * as l10n from '@vscode/l10n';
 import {
   APPLICATION,
   der,
@@ -185,7 +186,7 @@ async function keyOf(client: Principal, source: KeySource, data: Buffer | undefi
       find(content, FIELD + 2, OCTETS)?.readUInt32BE(),
     );
   }
-  throw new Error('kerberos: the KDC wants an encryption that is not supported');
+  throw new Error(l10n.t('The KDC requires an unsupported encryption type.'));
 }
 
 interface ExpectedReply {
@@ -202,7 +203,7 @@ function ticketIn(reply: Buffer, { client, server, nonce, key, usage }: Expected
   const names = elements(get(secret, FIELD + 10, SEQUENCE, FIELD + 1, SEQUENCE));
   const isFor = names.map(({ content }) => content.toString()).join('/');
   if (numberAt(secret, FIELD + 2) !== nonce || isFor !== server.names.join('/')) {
-    throw new Error('kerberos: the KDC answers another question');
+    throw new Error(l10n.t('The KDC’s reply does not match the request.'));
   }
   return { client, ticket: get(reply, FIELD + 5), key: keyIn(get(secret, FIELD)) };
 }

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
 import type { LoadZnodes, PreparedRequest } from './loadZnodes';
 import { type Rates, Recorder } from './recorder';
@@ -153,7 +154,9 @@ export class Generator {
       tally.lateMs += lateMs;
     }
     if (this.waiting >= MOST_WAITING) {
-      this.fail(`${MOST_WAITING} requests wait for an answer: no more are sent`);
+      this.fail(
+        l10n.t('{0} requests are waiting for a response, so no more are being sent', MOST_WAITING),
+      );
       return;
     }
     const { session, operation, args, logBytes }: PreparedRequest =

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
 import { childPath, ROOT, type ZPath } from '../../domain/znode/path';
 import type { ClientOptions, ZkClient } from '../client';
@@ -32,7 +33,7 @@ export async function runLoad(
   } finally {
     await Promise.all(sessions.map((session) => session.close()));
     const error = await clear(znodes, client);
-    if (error) options.onError(`${top} could not be deleted: ${messageOf(error)}`);
+    if (error) options.onError(l10n.t('{0} could not be deleted: {1}', top, messageOf(error)));
   }
 }
 

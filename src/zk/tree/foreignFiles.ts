@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import { SaxesParser } from 'saxes';
 import { ALL_PERMISSIONS, OPEN_ACL, PERMISSIONS, type AclEntry } from '../../domain/znode/acl';
 import { compareInTree } from '../../domain/znode/names';
@@ -162,7 +163,7 @@ function zkuiTree(text: string): ForeignTree {
     }
     const [, parent, name, value] = /^([^=]*)=([^=]*)=(.*)$/.exec(line) ?? [];
     if (parent === undefined || name === undefined || value === undefined) {
-      throw new Error(`“${line.slice(0, 80)}” is no line such as /parent=name=value`);
+      throw new Error(l10n.t('“{0}” is not in the form /parent=name=value', line.slice(0, 80)));
     }
     const path = `${parent === '/' ? '' : parent}/${name}`;
     if (value === ZKUI_HIDDEN) hidden.push(pathOf(path));
@@ -193,7 +194,7 @@ function treeOf(found: readonly ForeignZnode[], hasTop: boolean): ForeignTree {
 
 function pathOf(text: string): ZPath {
   const path = parsePath(text);
-  if (path === undefined) throw new Error(`“${text}” is no path such as /a/b`);
+  if (path === undefined) throw new Error(l10n.t('“{0}” is not a path such as /a/b', text));
   return path;
 }
 

@@ -2,6 +2,7 @@ import { createReadStream } from 'node:fs';
 import { open, readFile, stat } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { gunzipSync } from 'node:zlib';
+import * as l10n from '@vscode/l10n';
 import { ROOT, type ZPath } from '../../domain/znode/path';
 import { isEphemeral } from '../../domain/znode/stat';
 import type { ZkReader } from '../client';
@@ -61,11 +62,11 @@ export async function openTree(path: string): Promise<SavedTree> {
     return { ...own, znodes: () => parseTree(read) };
   }
   if (found.size > MOST_BYTES)
-    throw new Error(`${path} is larger than a file of another tool may be`);
+    throw new Error(l10n.t('{0} exceeds the size limit for files from other tools', path));
   const bytes = piped ?? (await readFile(path));
   const text = bytes[0] === GZIP ? gunzipSync(bytes, { maxOutputLength: MOST_BYTES }) : bytes;
   const tree = readForeignText(text.toString('utf8'));
-  if (!tree) throw new Error(`${path} has no znodes in a form that is known`);
+  if (!tree) throw new Error(l10n.t('{0} contains no znodes in a known format', path));
   async function* znodes(): AsyncGenerator<TreeZnode> {
     for (const znode of tree?.znodes ?? []) yield await Promise.resolve(znode);
   }

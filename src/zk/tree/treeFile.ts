@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import { binaryTag, dump, FAILSAFE_SCHEMA, load, nullCoreTag, YAMLException } from 'js-yaml';
 import type { AclEntry } from '../../domain/znode/acl';
 import { formatAclEntry, parseAclEntry, sameAcl } from '../../domain/znode/aclText';
@@ -123,7 +124,7 @@ export class TreeFileError extends Error {
     readonly line: number,
     readonly reason: string,
   ) {
-    super(`line ${line}: ${reason}`);
+    super(l10n.t('line {0}: {1}', line, reason));
   }
 }
 
@@ -163,7 +164,7 @@ async function* sorted(text: AsyncIterable<string>): AsyncGenerator<ReadEntry> {
   entries.sort((a, b) => compareInTree(a.path, b.path));
   for (const [index, entry] of entries.entries()) {
     if (entries[index + 1]?.path === entry.path)
-      throw new Error(`${entry.path} stands there twice`);
+      throw new Error(l10n.t('{0} appears twice', entry.path));
     yield entry;
   }
 }
@@ -192,7 +193,7 @@ async function* pieces(chunks: AsyncIterable<string>): AsyncGenerator<string> {
   let text = '';
   for await (const chunk of chunks) {
     text += chunk;
-    if (text.length > MOST_CHARACTERS) throw new Error('an entry is too long');
+    if (text.length > MOST_CHARACTERS) throw new Error(l10n.t('an entry is too long'));
     const end = Math.max(
       text.lastIndexOf('\n/'),
       text.lastIndexOf("\n'/"),
@@ -214,7 +215,7 @@ function mappingIn(text: string, line: number): object {
     if (!(error instanceof YAMLException)) throw error;
     throw new TreeFileError(line + (error.mark?.line ?? 0), error.reason);
   }
-  throw new TreeFileError(line, 'an entry begins with a path and a colon');
+  throw new TreeFileError(line, l10n.t('an entry must start with a path and a colon'));
 }
 
 function lineOf(key: string, text: string): number {
@@ -227,15 +228,16 @@ function lineOf(key: string, text: string): number {
 /** The entry, or why it is none. */
 function readEntry(key: string, value: unknown): ReadEntry | string {
   const path = parsePath(key);
-  if (path === undefined) return `“${key}” is no path such as /a/b`;
+  if (path === undefined) return l10n.t('“{0}” is not a path such as /a/b', key);
   const isMapping = typeof value === 'object' && value !== null && 'data' in value;
   const { data: given, acl: list } = isMapping ? (value as Partial<Fields>) : { data: value };
   const data = given === null ? NULL_DATA : typeof given === 'string' ? encodeUtf8(given) : given;
-  if (!(data instanceof Uint8Array)) return `the data of ${path} must be text, !!binary or null`;
+  if (!(data instanceof Uint8Array))
+    return l10n.t('the data of {0} must be text, !!binary, or null', path);
   if (list === undefined) return { path, data, acl: 'asAbove' };
   const acl = Array.isArray(list) ? list.map((entry) => parseAclEntry(String(entry))) : [undefined];
   if (!acl.every((entry) => entry !== undefined)) {
-    return `an access list of ${path} has entries such as digest:ann:hash:cdrwa`;
+    return l10n.t('the ACL of {0} must be a list of entries such as digest:ann:hash:cdrwa', path);
   }
   return { path, data, acl };
 }

@@ -42,7 +42,7 @@ describe('the options of zkw for its link', () => {
   });
 
   it.each([
-    [{ key: 'k' }, {}, /--key needs --cert/],
+    [{ key: 'k' }, {}, /--key requires --cert/],
     [{ kerberos: true }, { ZKW_SASL: 'max:hunter2' }, /user@REALM:password/],
     [{ 'server-principal': 'zk' }, {}, /--server-principal/],
     [{ pfx: 'p', cert: 'c' }, {}, /--pfx/],
