@@ -6,7 +6,7 @@ import { parseCodisGroup, parseCodisProxy } from './codis';
 import { parseCuratorInstance } from './curator';
 import { parseDruidNode } from './druid';
 import { parseJobInstance } from './elasticJob';
-import { jsonParser, parseAddressName, type FieldNames } from './generic';
+import { parseAddressName, parseJson } from './generic';
 import { parseHBaseServer } from './hbase';
 import { parseHelixConfig, parseHelixInstance } from './helix';
 import { parseKafkaBroker } from './kafka';
@@ -43,14 +43,10 @@ interface ParsedChild {
  *
  * A server that several children claim counts once, and each further child is a problem: the
  * session of a process that died may still be there beside its successor, and Dubbo lists every
- * protocol and group apart. A member that is up wins over one that is not. `fields` says where kind
- * `json` finds things. Names in reasons are escaped and cut, `child` is the name as it is.
+ * protocol and group apart. A member that is up wins over one that is not. Names in reasons are
+ * escaped and cut, `child` is the name as it is.
  */
-export function parseMembers(
-  kind: MembershipKind,
-  input: MembershipInput,
-  fields?: FieldNames,
-): Membership {
+export function parseMembers(kind: MembershipKind, input: MembershipInput): Membership {
   const problems: MemberProblem[] = [];
   const report: Report = (child, reason) => void problems.push({ child, reason });
   const children = [...input.children].sort((a, b) => compareNames(a.name, b.name));
@@ -58,7 +54,7 @@ export function parseMembers(
   const found =
     kind === 'serverset'
       ? parseServerset(sorted, report)
-      : withOwnNames(withWeights(kind, parseEach(parserOf(kind, fields), sorted, report)));
+      : withOwnNames(withWeights(kind, parseEach(parserOf(kind), sorted, report)));
 
   const members: Member[] = [];
   const indexOf = new Map<string, number>();
@@ -135,7 +131,7 @@ function parseEach(parse: ChildParser, input: MembershipInput, report: Report): 
   });
 }
 
-function parserOf(kind: Exclude<MembershipKind, 'serverset'>, fields?: FieldNames): ChildParser {
+function parserOf(kind: Exclude<MembershipKind, 'serverset'>): ChildParser {
   switch (kind) {
     case 'dubbo':
     case 'sofaRpc':
@@ -167,7 +163,7 @@ function parserOf(kind: Exclude<MembershipKind, 'serverset'>, fields?: FieldName
     case 'addressNames':
       return parseAddressName;
     case 'json':
-      return jsonParser(fields);
+      return parseJson;
     default:
       return assertNever(kind);
   }

@@ -1,14 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { detectMembership } from '../../../src/domain/membership/detect';
-import { type FieldNames } from '../../../src/domain/membership/generic';
 import { KINDS, type MembershipKind } from '../../../src/domain/membership/kinds';
 import { parseMembers } from '../../../src/domain/membership/parse';
 import { child, inputOf } from './children';
 
 const json = (value: unknown, name = 'a') =>
   inputOf('/nodes', [child(name, JSON.stringify(value))]);
-const membersOf = (value: unknown, fields?: FieldNames) =>
-  parseMembers('json', json(value), fields).members;
+const membersOf = (value: unknown) => parseMembers('json', json(value)).members;
 const reasonOf = (kind: MembershipKind, name: string, data?: string | Uint8Array) =>
   parseMembers(kind, inputOf('/nodes', [child(name, data)])).problems[0]?.reason;
 
@@ -62,13 +60,13 @@ describe('hostile registrations', () => {
   });
 
   it('never read what a prototype has', () => {
-    const prototype = Object.prototype as { where?: string };
-    prototype.where = 'inherited';
+    const prototype = Object.prototype as { zone?: string };
+    prototype.zone = 'inherited';
     try {
-      const [member] = membersOf({ server: '10.0.0.1:1' }, { zone: 'where' });
+      const [member] = membersOf({ server: '10.0.0.1:1' });
       expect(member).toEqual({ address: '10.0.0.1:1', state: 'up', child: 'a' });
     } finally {
-      delete prototype.where;
+      delete prototype.zone;
     }
     const text = '{"__proto__":{"zone":"z"},"address":"10.0.0.1:80"}';
     const { members } = parseMembers('json', inputOf('/nodes', [child('a', text)]));
@@ -108,12 +106,10 @@ describe('hostile registrations', () => {
   });
 
   it('prefer the member that is up among those with one address', () => {
-    const data = (state: string) => JSON.stringify({ address: '10.0.0.1:80', state });
-    const children = [child('a', data('down')), child('b', data('up')), child('c', data('down'))];
-    const { members, problems } = parseMembers('json', inputOf('/nodes', children), {
-      state: 'state',
-    });
-    expect(members).toEqual([{ address: '10.0.0.1:80', state: 'up', child: 'b' }]);
+    const data = (weight: number) => JSON.stringify({ address: '10.0.0.1:80', weight });
+    const children = [child('a', data(0)), child('b', data(2)), child('c', data(0))];
+    const { members, problems } = parseMembers('json', inputOf('/nodes', children));
+    expect(members).toEqual([{ address: '10.0.0.1:80', weight: 2, state: 'up', child: 'b' }]);
     expect(problems.map((problem) => problem.child)).toEqual(['a', 'c']);
   });
 
@@ -121,7 +117,7 @@ describe('hostile registrations', () => {
     const children = [0, 7, 7].map((id, i) =>
       child(String(i), JSON.stringify({ address: `10.0.0.${i}:80`, id })),
     );
-    const found = parseMembers('json', inputOf('/nodes', children), { id: 'id' });
+    const found = parseMembers('json', inputOf('/nodes', children));
     expect(found.members.map(({ id }) => id)).toEqual([undefined, 7, undefined]);
     expect(found.problems).toEqual([{ child: '2', reason: 'its id 7 is taken by another member' }]);
   });
@@ -147,32 +143,6 @@ describe('hostile registrations', () => {
       expect(problems).toEqual([{ child: 'a', reason: 'its weight is not a number of 0 or more' }]);
     },
   );
-
-  it('read what the given fields say, and no more', () => {
-    const value = { at: { h: '::1', p: '80' }, share: 3, alias: 'a1', nr: 7, dc: 'x', ok: false };
-    const fields = {
-      address: 'at.h',
-      port: 'at.p',
-      weight: 'share',
-      name: 'alias',
-      id: 'nr',
-      zone: 'dc',
-      state: 'ok',
-    };
-    expect(membersOf(value, fields)).toEqual([
-      {
-        address: '[::1]:80',
-        weight: 3,
-        name: 'a1',
-        id: 7,
-        zone: 'x',
-        down: true,
-        state: 'down',
-        child: 'a',
-      },
-    ]);
-    expect(membersOf({ host: '10.0.0.1', port: 1 }, { address: 'nope' })).toEqual([]);
-  });
 });
 
 describe('detectMembership', () => {
