@@ -31,7 +31,7 @@ describe('D13: what is not the protocol is an error with a reason', () => {
   const answers: [string, string | Buffer, RegExp][] = [
     ['HTTP', 'HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n', /HTTP server/],
     ['SSH', 'SSH-2.0-OpenSSH_9.2\r\n', /SSH server/],
-    ['TLS', Buffer.from('15030300020228', 'hex'), /speaks TLS/],
+    ['TLS', Buffer.from('15030300020228', 'hex'), /uses TLS/],
     ['a negative length', Buffer.from('ffffffff00000000', 'hex'), /message length -1/],
     ['an oversized frame', Buffer.from('0800000000000000', 'hex'), /over the limit/],
     ['an empty frame', Buffer.from('00000000', 'hex'), /malformed record/],
@@ -93,7 +93,7 @@ describe('D13: what is not the protocol is an error with a reason', () => {
     await watched.client.exists(ROOT);
     await until('reconnected', () => (server?.accepted ?? 0) > 1);
     expect(watched.states.find(({ kind }) => kind === 'suspended')).toMatchObject({
-      failure: { message: expect.stringContaining('was expected') as string },
+      failure: { message: expect.stringContaining('out of order') as string },
     });
   });
 });

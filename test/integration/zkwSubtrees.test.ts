@@ -106,7 +106,9 @@ describe('zkw export, diff and import', () => {
     expect(await run('diff', source, `${address} /app`)).toBe('');
     if (name === 'tree.yaml') {
       const text = await readFile(source, 'utf8');
-      expect(text).toMatch(/^# Znodes of \S+ \/app\n# .* zxid 0x[0-9a-f]+ .* no snapshot\.\n\/:\n/);
+      expect(text).toMatch(
+        /^# Znodes of \S+ \/app\n# .* zxid 0x[0-9a-f]+; .* not a snapshot\.\n\/:\n/,
+      );
       expect(text).toContain('# ephemeral: /live\n');
       expect(text).toContain('/text: |\n  a=1\n  b=2\n');
     }

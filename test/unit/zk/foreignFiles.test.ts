@@ -98,7 +98,7 @@ it.each([
 
 it('a file of nobody is refused', async () => {
   for (const text of ['{"a":1}', '{"/a":"x"}', '[1]']) {
-    await expect(read(await write('other', text))).rejects.toThrow('no znodes in a form');
+    await expect(read(await write('other', text))).rejects.toThrow('no znodes in a known format');
   }
   await expect(read(await write('xml', '<root><zknode></root>'))).rejects.toThrow(
     /unexpected close/,

@@ -177,7 +177,7 @@ describe('a subtree as a file', () => {
     ['/a: 1\n/b/: 2\n', 'line 2: “/b/” is not a path such as /a/b'],
     ['/a: 1\n/b: [1]\n', 'line 2: the data of /b must be text, !!binary, or null'],
     ['/a: 1\n/b: "x\n', 'line 3: '],
-    ['/a: 1\n/b:\n  data: 1\n  acl: [ann]\n', 'line 2: an access list of /b has'],
+    ['/a: 1\n/b:\n  data: 1\n  acl: [ann]\n', 'line 2: the ACL of /b must be'],
     ['/a: 1\n/b: 1\n/a: 2\n', '/a'],
     ['just text', 'line 1: '],
   ])('%j is refused, with the line', async (text, message) => {
