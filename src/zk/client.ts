@@ -159,8 +159,6 @@ export interface ZkReader {
   addWatch(path: ZPath, mode: WatchMode, options?: RequestOptions): Promise<void>;
   /** Afterwards the server has none of these watches; fails with `NoWatcher` when it had none. */
   removeWatches(path: ZPath, type?: WatchType, options?: RequestOptions): Promise<void>;
-  /** Whether the server has such a watch of this connection. */
-  hasWatches(path: ZPath, type?: WatchType, options?: RequestOptions): Promise<boolean>;
   readonly watchCounts: {
     readonly oneShot: number;
     readonly persistent: number;
@@ -204,17 +202,6 @@ export interface ZkWriter {
     steps: readonly TransactionStep[],
     options?: RequestOptions,
   ): Promise<TransactionResult[]>;
-  /** Changes the ensemble's members: joining and leaving servers, or all of them. */
-  reconfigure(
-    change: {
-      readonly joining?: string;
-      readonly leaving?: string;
-      readonly members?: string;
-      /** The version of the configuration that the change is meant for. */
-      readonly fromConfig?: bigint;
-    },
-    options?: RequestOptions,
-  ): Promise<{ data: Uint8Array; stat: ZnodeStat }>;
   /** Sets or, with undefined, takes away the quota of a path. */
   setQuota(path: ZPath, limits: QuotaLimits | undefined, options?: RequestOptions): Promise<void>;
 }

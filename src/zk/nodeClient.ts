@@ -205,16 +205,6 @@ class NodeClient implements ZkClient {
     }
   }
 
-  async hasWatches(path: ZPath, type: WatchType = 'any', options?: RequestOptions) {
-    try {
-      await this.session.call(sessions.checkWatches, { path, type }, options);
-      return true;
-    } catch (error) {
-      if (ZkError.is(error, 'NoWatcher')) return false;
-      throw error;
-    }
-  }
-
   whoAmI(options?: RequestOptions) {
     return this.session.call(sessions.whoAmI, undefined, options);
   }
@@ -232,10 +222,6 @@ class NodeClient implements ZkClient {
       if (!ZkError.is(error, 'NoNode')) throw error;
       return read(sessions.KEEPER_CONFIG_PATH);
     }
-  }
-
-  reconfigure(change: Parameters<ZkClient['reconfigure']>[0], options?: RequestOptions) {
-    return this.session.call(sessions.reconfig, { fromConfig: -1n, ...change }, options);
   }
 
   getQuota(path: ZPath, options?: RequestOptions): Promise<Quota | undefined> {

@@ -3,7 +3,16 @@ import { OPEN_ACL } from '../../src/domain/znode/acl';
 import { ROOT } from '../../src/domain/znode/path';
 import type { CreateMode, ZkClient } from '../../src/zk/client';
 import { emptyServer } from './emptyServer';
-import { bytes, closeAll, connected, path, text, until, type Watched } from './engineSupport';
+import {
+  bytes,
+  closeAll,
+  connected,
+  hasWatches,
+  path,
+  text,
+  until,
+  type Watched,
+} from './engineSupport';
 import { startTestSandbox } from './sandboxSupport';
 
 describe.each([
@@ -147,7 +156,6 @@ describe.each([
         ],
         [() => client.getAcl(path('/x')), 'NoNode'],
         [() => client.countDescendants(path('/x')), 'NoNode'],
-        [() => client.reconfigure({ joining: 'server.9=a:1:2;3' }), 'ReconfigDisabled'],
       ];
       for (const [request, code] of cases) {
         await expect(request()).rejects.toMatchObject({ name: 'ZkError', code });
@@ -265,7 +273,7 @@ describe.each([
       const { events } = watched;
       await client.create(path('/a'), bytes(''));
       await client.addWatch(path('/a'), 'persistent');
-      expect(await client.hasWatches(path('/a'))).toBe(true);
+      expect(await hasWatches(client, path('/a'))).toBe(true);
       await client.setData(path('/a'), bytes('1'), -1);
       await client.setData(path('/a'), bytes('2'), -1);
       await client.create(path('/a/b'), bytes(''));
@@ -276,7 +284,7 @@ describe.each([
         'childrenChanged',
       ]);
       await client.removeWatches(path('/a'));
-      expect(await client.hasWatches(path('/a'))).toBe(false);
+      expect(await hasWatches(client, path('/a'))).toBe(false);
       await client.setData(path('/a'), bytes('3'), -1);
       expect(events).toHaveLength(3);
       await expect(client.removeWatches(path('/a'))).rejects.toMatchObject({ code: 'NoWatcher' });

@@ -1,5 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientOptions, ConnectionState, WatchEvent, ZkClient } from '../../src/zk/client';
+import type { Operation } from '../../src/zk/engine/operation';
+import { OpCode, WatcherType } from '../../src/zk/engine/protocol';
+import type { Session } from '../../src/zk/engine/session';
 import { ZkError } from '../../src/zk/errors';
 import { createNodeClient } from '../../src/zk/nodeClient';
 import type { ZPath } from '../../src/domain/znode/path';
@@ -49,14 +52,56 @@ export async function lost({ states }: Watched, cut: () => unknown): Promise<voi
   );
 }
 
+/** Sends what the product never does, in the session of a client. */
+const call = <Args>(client: ZkClient, operation: Operation<Args, void>, args: Args) =>
+  (client as unknown as { session: Session }).session.call(operation, args);
+
+const checkWatches: Operation<ZPath, void> = {
+  opCode: OpCode.checkWatches,
+  name: 'checkWatches',
+  write(w, at) {
+    w.path(at);
+    w.int(WatcherType.any);
+  },
+  read() {},
+};
+
+/** Whether the server has any watch of this connection on the znode. */
+export async function hasWatches(client: ZkClient, at: ZPath): Promise<boolean> {
+  try {
+    await call(client, checkWatches, at);
+    return true;
+  } catch (error) {
+    if (ZkError.is(error, 'NoWatcher')) return false;
+    throw error;
+  }
+}
+
+/** `server.4=host:2888:3888;2181` joins, `4` leaves. */
+interface MemberChange {
+  readonly joining?: string;
+  readonly leaving?: string;
+}
+
+const reconfig: Operation<MemberChange, void> = {
+  opCode: OpCode.reconfig,
+  name: 'reconfig',
+  write(w, { joining, leaving }) {
+    for (const list of [joining, leaving]) {
+      if (list === undefined) w.int(-1);
+      else w.string(list);
+    }
+    w.int(-1); // no list of all members
+    w.long(-1n); // whatever the version of the configuration is
+  },
+  read() {},
+};
+
 /** Changes the members once those of the new list are in sync, which takes a while on a busy machine. */
-export async function reconfigured(
-  client: ZkClient,
-  change: Parameters<ZkClient['reconfigure']>[0],
-): ReturnType<ZkClient['reconfigure']> {
+export async function reconfigure(client: ZkClient, change: MemberChange): Promise<void> {
   for (;;) {
     try {
-      return await client.reconfigure(change);
+      return await call(client, reconfig, change);
     } catch (error) {
       if (!ZkError.is(error, 'NewConfigNoQuorum')) throw error;
       await sleep(200);

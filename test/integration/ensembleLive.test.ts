@@ -28,7 +28,7 @@ import {
   lost,
   newClient,
   path,
-  reconfigured,
+  reconfigure,
   text,
   until,
 } from './engineSupport';
@@ -114,7 +114,7 @@ describe('a client', () => {
     sessions.dispose();
   });
 
-  test('reads and changes the configuration as superuser', async () => {
+  test('reads the configuration as it changes', async () => {
     // A server that leaves, or a leader that changes, would cost us the connection.
     const leader = await ensemble.leader();
     const id = ensemble.servers.find((server) => server !== leader)?.id ?? 0;
@@ -126,15 +126,12 @@ describe('a client', () => {
         .split('\n')
         .find((line) => line.startsWith(`server.${id}=`));
     const line = lineOf(data) ?? '';
-    const without = await reconfigured(client, { leaving: String(id) });
+    await reconfigure(client, { leaving: String(id) });
+    const without = await client.getConfig();
     expect(lineOf(without.data)).toBeUndefined();
     expect(without.stat.mzxid).toBeGreaterThan(stat.mzxid);
-    const stale = { joining: line, fromConfig: 1n };
-    await expect(client.reconfigure(stale)).rejects.toMatchObject({ code: 'BadVersion' });
-    const again = await reconfigured(client, { joining: line });
-    expect(lineOf(again.data)).toBe(line);
-    const { client: nobody } = await connected(ensemble.connectString);
-    await expect(nobody.reconfigure({ leaving: '3' })).rejects.toMatchObject({ code: 'NoAuth' });
+    await reconfigure(client, { joining: line });
+    expect(lineOf((await client.getConfig()).data)).toBe(line);
   });
 
   test('reads from a server without a quorum, and leaves it for one that takes writes', async () => {
@@ -332,7 +329,7 @@ describe('measurements', () => {
       const leader = await ensemble.leader();
       const gone = ensemble.servers.find((server) => server !== leader);
       const { client } = await connected(leader.connectString, { credentials });
-      await reconfigured(client, { leaving: String(gone?.id) });
+      await reconfigure(client, { leaving: String(gone?.id) });
       // The server that is asked may follow the leader a while later.
       await next(({ sample }) => {
         sampler.forgetMembers();

@@ -6,7 +6,7 @@ import type { ZnodeStat } from '../../src/domain/znode/stat';
 import type { CreateMode } from '../../src/zk/client';
 import { ZkError } from '../../src/zk/errors';
 import { startStandalone } from '../tools/zookeeper/server.mjs';
-import { closeAll, connected, type Watched } from './engineSupport';
+import { closeAll, connected, hasWatches, type Watched } from './engineSupport';
 import { startTestSandbox, type TestSandbox } from './sandboxSupport';
 import { effort, seedFrom } from '../tools/long';
 
@@ -162,7 +162,7 @@ const kinds: { weight: number; arbitrary: fc.Arbitrary<Step> }[] = [
     (args) => (_, c) => c.setQuota(...args).catch(codeAlone),
   ),
   step(2, 'getQuota', somePath, (path) => (_, c) => c.getQuota(path)),
-  step(1, 'hasWatches', somePath, (path) => (_, c) => c.hasWatches(path)),
+  step(1, 'hasWatches', somePath, (path) => (_, c) => hasWatches(c, path)),
   step(2, 'removeWatches', somePath, (path) => (_, c) => c.removeWatches(path)),
 ];
 

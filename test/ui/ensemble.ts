@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { startKazoo, type Kazoo } from '../tools/kazoo.mjs';
 import { startEnsemble } from '../tools/zookeeper/server.mjs';
 import { freePorts } from '../tools/zookeeper/ports.mjs';
-import { bytes, closeAll, connected } from '../integration/engineSupport';
+import { bytes, closeAll, connected, reconfigure } from '../integration/engineSupport';
 import { pictures } from './report';
 import { again } from './support/again';
 import type { Pane } from './support/pane';
@@ -223,7 +223,7 @@ export const ensembles = (scene: () => Scene) =>
       const address = `0.0.0.0:${port}`;
       const credentials = [{ scheme: 'digest', auth: bytes('super:secret') }];
       const { client } = await connected(ensemble.connectString, { credentials });
-      await client.reconfigure({
+      await reconfigure(client, {
         joining: `server.9=0.0.0.0:${quorumPort}:${electionPort}:observer;${port}`,
       });
       const shown = async (): Promise<string> =>
@@ -231,7 +231,7 @@ export const ensembles = (scene: () => Scene) =>
       await sampled(shown, 'not asked · observer');
       await workbench.contextMenu(view.row(address), 'Ask This Server Too');
       await expect.poll(shown).toMatch(/^unreachable/);
-      await client.reconfigure({ leaving: '9' });
+      await reconfigure(client, { leaving: '9' });
       await closeAll();
       await sampled(shown, '');
       await workbench.updateSettings({ [INTERVAL]: 2 });

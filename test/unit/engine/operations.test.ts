@@ -5,7 +5,7 @@ import { JuteWriter } from '../../../src/zk/engine/juteWriter';
 import { failureOf, multi, multiRead, type ReadStep } from '../../../src/zk/engine/multi';
 import { atRoot } from '../../../src/zk/engine/operation';
 import { createOf, getData } from '../../../src/zk/engine/operations';
-import { getEphemerals, reconfig } from '../../../src/zk/engine/sessionOperations';
+import { getEphemerals } from '../../../src/zk/engine/sessionOperations';
 import { body, samples } from './traffic';
 
 const read = (name: string): unknown => {
@@ -92,12 +92,6 @@ describe('writes what a server expects', () => {
     expect(operation.opCode).toBe(opCode);
     const args = { path: '/a', data: nothing, acl: [], mode, ttlMs: 7 };
     expect(hex((w) => operation.write(w, args))).toBe(`000000022f610000000000000000${end}`);
-  });
-
-  test('null for what a reconfiguration leaves as it is', () => {
-    const args = { leaving: '3', fromConfig: -1n };
-    const expected = `ffffffff0000000133ffffffff${'ff'.repeat(8)}`;
-    expect(hex((w) => reconfig.write(w, args))).toBe(expected);
   });
 
   test('an empty transaction', () => {
