@@ -17,7 +17,6 @@ import {
 
 /** Since the server started or its statistics were reset. Before 3.6 `avg` is whole. */
 export interface Latency {
-  readonly minMs: number;
   readonly avgMs: number;
   readonly maxMs: number;
 }
@@ -104,7 +103,7 @@ function zxidOf(text: string | undefined): bigint | undefined {
 }
 
 function latencyOf(texts: readonly (string | undefined)[]): Latency | undefined {
-  const [minMs, avgMs, maxMs] = texts.map(numberOf);
-  if (minMs === undefined || avgMs === undefined || maxMs === undefined) return undefined;
-  return { minMs, avgMs, maxMs };
+  const [, avgMs, maxMs] = texts.map(numberOf);
+  if (avgMs === undefined || maxMs === undefined) return undefined;
+  return { avgMs, maxMs };
 }

@@ -83,13 +83,9 @@ export class ZnodeModel implements Disposable {
     );
   }
 
-  /** What the model keeps: facets, and names in them. */
-  get size(): { facets: number; names: number } {
-    const all = this.facets.all();
-    return {
-      facets: all.length,
-      names: all.reduce((sum, { names }) => sum + (names?.length ?? 0), 0),
-    };
+  /** How many facets the model keeps. */
+  get size(): number {
+    return this.facets.all().length;
   }
 
   /** Keeps a facet known and watched until disposed. Reading it is what `children` and `stat` do. */

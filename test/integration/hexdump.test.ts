@@ -11,9 +11,3 @@ it('lists bytes as hexdump does', async () => {
     expect(hexListing(value)).toBe(printed);
   }
 });
-
-it('counts from the offset', () => {
-  const [first, end] = hexListing(Uint8Array.of(0x41), 0x1fff0).split('\n');
-  expect(first).toMatch(/^0001fff0 {2}41 /);
-  expect(end).toBe('0001fff1');
-});

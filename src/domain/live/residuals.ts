@@ -1,7 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { NO_LOAD } from '../capacity/scenarios/load';
 import { isProblems } from '../problem';
-import { type EnsembleShape, fsyncOf, shapeEnsemble } from '../capacity/plan/ensembleShape';
+import {
+  APPEND_SECONDS,
+  type EnsembleShape,
+  fsyncOf,
+  shapeEnsemble,
+} from '../capacity/plan/ensembleShape';
 import type { EnsembleInput } from '../capacity/plan/inputFields';
 import { short } from '../numbers';
 import type { Observation } from './observation';
@@ -141,10 +146,10 @@ function signed(share: number): string {
  * x = λF. Far above the measured fsync it tells of bursts or stalls, not of a slow disk, so it is a
  * diagnosis and never a parameter.
  */
-export function fsyncFromBatch(seen: Observation, appendSeconds = 20e-6): number | undefined {
+export function fsyncFromBatch(seen: Observation): number | undefined {
   const { batch, writes } = seen;
   if (batch === undefined || writes <= 0) return undefined;
-  const target = batch * (1 - writes * appendSeconds);
+  const target = batch * (1 - writes * APPEND_SECONDS);
   if (target <= 1) return 0;
   let [low, high] = [0, target];
   for (let i = 0; i < 60; i++) {

@@ -40,13 +40,8 @@ export interface Totals {
   readonly batch: Total | undefined;
   readonly elections: Total | undefined;
   readonly snapshots: Total | undefined;
-  readonly quorumAck: Total | undefined;
   readonly packetsReceived: number | undefined;
   readonly packetsSent: number | undefined;
-  readonly proposals: number | undefined;
-  readonly commits: number | undefined;
-  readonly rejectedConnections: number | undefined;
-  readonly throttled: number | undefined;
   /** Sessions whose clients were silent for too long. The leader counts them. */
   readonly expired: number | undefined;
 }
@@ -56,9 +51,7 @@ export interface Lifetime {
   readonly read: Percentiles | undefined;
   readonly write: Percentiles | undefined;
   readonly fsync: Percentiles | undefined;
-  readonly latency:
-    | { readonly minMs: number; readonly avgMs: number; readonly maxMs: number }
-    | undefined;
+  readonly latency: { readonly avgMs: number; readonly maxMs: number } | undefined;
 }
 
 /** What one server said of itself at one moment. */
@@ -101,24 +94,19 @@ export function readTotals(lookup: Lookup): Totals {
     batch: totalOf(lookup, 'sync_processor_batch_size'),
     elections: totalOf(lookup, 'election_time'),
     snapshots: totalOf(lookup, 'snapshottime'),
-    quorumAck: totalOf(lookup, 'quorum_ack_latency'),
     packetsReceived: lookup('packets_received'),
     packetsSent: lookup('packets_sent'),
-    proposals: counterOf(lookup, 'proposal_count'),
-    commits: counterOf(lookup, 'commit_count'),
-    rejectedConnections: counterOf(lookup, 'connection_rejected'),
-    throttled: counterOf(lookup, 'request_throttle_wait_count'),
     expired: counterOf(lookup, 'stale_sessions_expired'),
   };
 }
 
 export function readLifetime(lookup: Lookup): Lifetime {
-  const [minMs, avgMs, maxMs] = ['min_latency', 'avg_latency', 'max_latency'].map(lookup);
-  const isWhole = minMs !== undefined && avgMs !== undefined && maxMs !== undefined;
+  const [avgMs, maxMs] = ['avg_latency', 'max_latency'].map(lookup);
+  const isWhole = avgMs !== undefined && maxMs !== undefined;
   return {
     read: percentilesOf(lookup, 'readlatency'),
     write: percentilesOf(lookup, 'updatelatency'),
     fsync: percentilesOf(lookup, 'fsynctime'),
-    latency: isWhole ? { minMs, avgMs, maxMs } : undefined,
+    latency: isWhole ? { avgMs, maxMs } : undefined,
   };
 }

@@ -25,7 +25,6 @@ export interface ServerWindow {
   readonly flushes: number | undefined;
   /** Transactions per flush. */
   readonly batch: number | undefined;
-  readonly quorumAckMs: number | undefined;
   /** Every packet from clients, our own questions included; all that servers before 3.6 count. */
   readonly requests: number | undefined;
   /** Also over a break, which an election is, where the count did not fall. */
@@ -66,7 +65,6 @@ export function serverWindow(before: ServerSample, after: ServerSample, pings = 
     fsyncMs: meanOf(fsync),
     flushes: rate(fsync?.count),
     batch: meanOf(delta((totals) => totals.batch)),
-    quorumAckMs: meanOf(delta((totals) => totals.quorumAck)),
     requests: rate(packets),
     elections: electionsBetween(before, after),
     writeCount: writes?.count,

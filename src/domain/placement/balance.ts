@@ -47,12 +47,12 @@ export function fairShares({ preset, servers }: Placement): number[] {
 
 /**
  * The imbalance (greatest share over mean) that a ring of `servers` with `points` each exceeds with
- * probability 1 - p: n · BetaInv(1 - (1 - p)/n; V, (n - 1)V), within 0.6 % of simulation. Plan with
- * p = 0.95. Both numbers from 1; one server has no imbalance.
+ * probability 0.05: n · BetaInv(1 - 0.05/n; V, (n - 1)V), within 0.6 % of simulation. Both numbers
+ * from 1; one server has no imbalance.
  */
-export function imbalanceQuantile(servers: number, points: number, p = 0.95): number {
+export function imbalanceQuantile(servers: number, points: number): number {
   if (servers <= 1) return 1;
-  return servers * betaQuantile(1 - (1 - p) / servers, points, (servers - 1) * points);
+  return servers * betaQuantile(1 - 0.05 / servers, points, (servers - 1) * points);
 }
 
 /** Relative popularity of ranks 1 to `count`: 1/rank^exponent, scaled to sum to 1. */

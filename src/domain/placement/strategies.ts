@@ -1,5 +1,4 @@
 import { encodeUtf8 } from '../textCoding';
-import type { Problem } from '../problem';
 import { balanceOf, fairShares, keyLoads, type Balance } from './balance';
 import { createPlacement, isProblems } from './createPlacement';
 import { keyMovement, movement } from './movement';
@@ -65,7 +64,7 @@ const EVEN: Balance = { maxOverMean: 1, minOverMean: 1, variation: 0 };
 function policy(preset: Preset, servers: number, random: () => number): Strategy {
   const loads = simulatePolicy(preset.id, servers, REQUESTS, random);
   const lookup = preset.id === 'least-request' ? 'n' : '1';
-  return { preset, lookup, balance: Array.isArray(loads) ? EVEN : balanceOf(loads) };
+  return { preset, lookup, balance: loads ? balanceOf(loads) : EVEN };
 }
 
 function placed(preset: Preset, input: StrategyInput, sample: readonly Uint8Array[]): Strategy {
@@ -117,25 +116,18 @@ function costOf({ division }: Placement): Strategy['lookup'] {
   }
 }
 
-const MAX_REQUESTS = 10_000_000;
-
 /**
  * Requests per server under a policy that has no stable owner for keys, for its balance only: each
  * request stays open, so that load is the number received. `random` gives numbers in [0, 1).
+ * Undefined without servers, or for an unknown policy.
  */
 export function simulatePolicy(
   policy: string,
   servers: number,
   requests: number,
   random: () => number,
-): Float64Array | Problem[] {
-  const problem = (code: string, message: string, where: string): Problem[] => [
-    { code, message, where },
-  ];
-  if (!(servers >= 1 && requests >= 0 && servers <= MAX_REQUESTS && requests <= MAX_REQUESTS)) {
-    const message = `Simulate at least one server and at most ${MAX_REQUESTS} requests.`;
-    return problem('policy.size', message, 'requests');
-  }
+): Float64Array | undefined {
+  if (servers < 1) return undefined;
   const loads = new Float64Array(Math.floor(servers));
   const draw = (): number => Math.min(loads.length - 1, Math.floor(random() * loads.length));
   const load = (server: number): number => loads[server] ?? 0;
@@ -150,7 +142,7 @@ export function simulatePolicy(
     },
   };
   const next = choose[policy];
-  if (next === undefined) return problem('policy.unknown', `No policy "${policy}".`, 'policy');
+  if (next === undefined) return undefined;
   for (let request = 0; request < requests; request++) {
     const server = next(request);
     loads[server] = load(server) + 1;

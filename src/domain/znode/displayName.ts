@@ -39,7 +39,7 @@ export function decodeName(name: string): string | undefined {
  */
 export function readableName(name: string): string {
   const readable = decodeName(name) ?? escapeDeceptive(name);
-  return sequenceOf(name) ? readable.replace(LEADING_UUID, '…') : readable;
+  return sequenceOf(name) === undefined ? readable : readable.replace(LEADING_UUID, '…');
 }
 
 /** A name for a tab, which has little room: of a URL only where it leads, `dubbo://10.0.0.7:20880`. */

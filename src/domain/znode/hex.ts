@@ -8,16 +8,15 @@ const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(
  *     00000010
  *
  * Each line has its offset (8 hex digits), 16 bytes in two groups, and the printable ASCII characters
- * among them, a dot for each other byte; the last line has the offset of the end. `offset` is that of
- * the first byte, from 0.
+ * among them, a dot for each other byte; the last line has the offset of the end.
  */
-export function hexListing(bytes: Uint8Array, offset = 0): string {
+export function hexListing(bytes: Uint8Array): string {
   if (bytes.length === 0) return '';
   const lines: string[] = [];
   for (let start = 0; start < bytes.length; start += BYTES_PER_LINE) {
-    lines.push(line(bytes.subarray(start, start + BYTES_PER_LINE), offset + start));
+    lines.push(line(bytes.subarray(start, start + BYTES_PER_LINE), start));
   }
-  lines.push(`${address(offset + bytes.length)}\n`);
+  lines.push(`${address(bytes.length)}\n`);
   return lines.join('\n');
 }
 

@@ -1,14 +1,8 @@
 import { isWithin, type ZPath } from './path';
 
-/** What the server appended to the name of a sequential znode. */
-export interface SequentialName {
-  readonly prefix: string;
-  /** The parent's child counter at creation: a signed 32-bit number that wraps at 2147483647. */
-  readonly sequence: number;
-}
-
 /**
- * The parts of a name as a server makes it for a sequential znode, or undefined for other names.
+ * The number that a server appended to the name of a sequential znode, or undefined for other names:
+ * the parent's child counter at creation, a signed 32-bit number that wraps at 2147483647.
  *
  * The server appends the parent's `cversion` as `%010d` (`PrepRequestProcessor`), so a name alone
  * can only look sequential. Read as not sequential: digits that continue a longer number (a
@@ -16,15 +10,14 @@ export interface SequentialName {
  * number only behind a separator (`lock--000000001` is -1, `build-000000001` is none), but always in
  * front of 2147483648, which can't be anything else.
  */
-export function sequenceOf(name: string): SequentialName | undefined {
+export function sequenceOf(name: string): number | undefined {
   const digits = countTrailingDigits(name);
   if (digits !== 9 && digits !== 10) return undefined;
   if (isIdentifier(name)) return undefined;
   const start = name.length - digits;
   const value = Number(name.slice(start));
-  if (isSign(name, start - 1, value)) return { prefix: name.slice(0, start - 1), sequence: -value };
-  if (digits === 9 || value > 2147483647) return undefined;
-  return { prefix: name.slice(0, start), sequence: value };
+  if (isSign(name, start - 1, value)) return -value;
+  return digits === 9 || value > 2147483647 ? undefined : value;
 }
 
 /** A number printed as `%010d` has a sign and 9 digits, or 10 when it needs them. */
@@ -60,7 +53,7 @@ export function sortNames(names: readonly string[]): string[] {
   const others: string[] = [];
   const sequential: { name: string; sequence: number }[] = [];
   for (const name of names) {
-    const sequence = sequenceOf(name)?.sequence;
+    const sequence = sequenceOf(name);
     if (sequence === undefined) others.push(name);
     else sequential.push({ name, sequence });
   }
@@ -71,8 +64,8 @@ export function sortNames(names: readonly string[]): string[] {
 
 /** The order of `sortNames`, for two names. */
 function compareSiblings(a: string, b: string): number {
-  const first = sequenceOf(a)?.sequence;
-  const second = sequenceOf(b)?.sequence;
+  const first = sequenceOf(a);
+  const second = sequenceOf(b);
   if (first !== undefined && second !== undefined) return first - second || compareNames(a, b);
   if (first === second) return compareNames(a, b);
   return first === undefined ? -1 : 1;

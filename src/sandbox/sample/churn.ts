@@ -9,12 +9,12 @@ import { ELECTION, LATCH, LOCK, READ_WRITE_LOCK } from './data/coordination';
 
 /** Fixed, so that two demonstrations look alike. */
 const DEFAULT_SEED = 7;
+/** Between two changes, on average. */
+const PACE_MS = 1_500;
 
 export interface ChurnOptions {
   /** The same seed makes the same decisions. */
   readonly seed?: number;
-  /** Between two changes, on average; 1.5 s unless said. */
-  readonly paceMs?: number;
   /** Members come and stay, and nothing changes. */
   readonly still?: boolean;
 }
@@ -27,7 +27,7 @@ export interface Churn {
 /** Lets members join what `loadSample` has made, then come and go. Resolves when all have joined. */
 export async function startChurn(
   newClient: NewClient,
-  { seed = DEFAULT_SEED, paceMs = 1_500, still = false }: ChurnOptions = {},
+  { seed = DEFAULT_SEED, still = false }: ChurnOptions = {},
 ): Promise<Churn> {
   const random = new Random(seed);
   const population = new Population(newClient, random);
@@ -47,7 +47,7 @@ export async function startChurn(
   const isStopping = (): boolean => stopping.signal.aborted;
   const run = async (): Promise<void> => {
     while (!still && !isStopping()) {
-      await sleep(paceMs * (0.65 + 0.7 * random.next()), undefined, stopping).catch(() => {});
+      await sleep(PACE_MS * (0.65 + 0.7 * random.next()), undefined, stopping).catch(() => {});
       if (!isStopping()) await change(admin, population, random).catch(ignoreServer);
     }
   };

@@ -98,7 +98,7 @@ function describeHolder(kind: Recipe['kind']): string {
 function iconOf(name: string, stat: ZnodeStat | undefined, isHolder: boolean): vscode.ThemeIcon {
   if (isHolder) return new vscode.ThemeIcon('key', new vscode.ThemeColor('charts.yellow'));
   if (stat && isEphemeral(stat)) return new vscode.ThemeIcon('pulse');
-  if (sequenceOf(name)) return new vscode.ThemeIcon('list-ordered');
+  if (sequenceOf(name) !== undefined) return new vscode.ThemeIcon('list-ordered');
   // Not `file` and `folder`: those would be drawn by the file icon theme, which knows no znodes.
   return new vscode.ThemeIcon(stat?.numChildren === 0 ? 'symbol-file' : 'symbol-folder');
 }

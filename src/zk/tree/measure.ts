@@ -117,7 +117,7 @@ class Risks {
       const name = baseName(path);
       list.count++;
       list.bytes += Buffer.byteLength(name) + NAME_HEAD;
-      if (sequenceOf(name)) {
+      if (sequenceOf(name) !== undefined) {
         list.sequential++;
         list.oldest = Math.min(list.oldest, stat.ctime);
       }

@@ -14,14 +14,14 @@ zk_p50_updatelatency	1
 zk_p95_updatelatency	3
 zk_p99_updatelatency	7
 zk_p999_updatelatency	30
-zk_proposal_count	17
+zk_stale_sessions_expired	17
 `;
 const PROMETHEUS = `zk_updatelatency{quantile="0.5",}	1.0
 zk_updatelatency{quantile="0.9",}	2.0
 zk_updatelatency{quantile="0.99",}	7.0
 zk_updatelatency_count	2000.0
 zk_updatelatency_sum	2500.0
-zk_proposal_count_total	17.0
+zk_stale_sessions_expired_total	17.0
 `;
 const NEWER = `zk_updatelatency_avg	1.25
 zk_updatelatency_count	2000
@@ -29,7 +29,7 @@ zk_updatelatency_sum	2500
 zk_updatelatency{quantile="0.5"}	1
 zk_updatelatency{quantile="0.95"}	3
 zk_updatelatency{quantile="0.99"}	7
-zk_proposal_count	17
+zk_stale_sessions_expired	17
 `;
 
 const lookupOf =
@@ -53,7 +53,7 @@ describe.each([
   });
 
   it('is read with the counters beside it', () => {
-    expect(readTotals(lookup)).toMatchObject({ writes: { count: 2000, sum: 2500 }, proposals: 17 });
+    expect(readTotals(lookup)).toMatchObject({ writes: { count: 2000, sum: 2500 }, expired: 17 });
   });
 });
 

@@ -50,12 +50,10 @@ describe('balance', () => {
       return seed / 2 ** 32;
     };
     const spread = (policy: string): number =>
-      balanceOf(ok(simulatePolicy(policy, 20, 10_000, random(1)))).variation;
+      balanceOf(simulatePolicy(policy, 20, 10_000, random(1)) ?? new Float64Array()).variation;
     expect(spread('round-robin')).toBe(0);
     expect(spread('random')).toBeGreaterThan(3 * spread('power-of-two-choices'));
-    expect(simulatePolicy('nearest', 1, 1, Math.random)).toMatchObject([
-      { code: 'policy.unknown' },
-    ]);
+    expect(simulatePolicy('nearest', 1, 1, Math.random)).toBeUndefined();
   });
 });
 

@@ -212,9 +212,9 @@ describe('a ring that is open', () => {
   it('leaves no watch behind', async () => {
     const { model, controller, addresses } = await open();
     await until(() => expect(addresses()).toHaveLength(2));
-    expect(model.size.facets).toBe(3);
+    expect(model.size).toBe(3);
     controller.dispose();
-    expect(model.size.facets).toBe(0);
+    expect(model.size).toBe(0);
   });
 
   it('says when more keys are pasted than it takes', async () => {

@@ -57,7 +57,7 @@ describe('parseSrvr', () => {
       mode: 'follower',
       zxid: 0x1800000d2fn,
       nodeCount: 12792,
-      latency: { minMs: 0, avgMs: 2, maxMs: 1650 },
+      latency: { avgMs: 2, maxMs: 1650 },
       received: 2110310,
       sent: 1526598,
       connections: 10,
@@ -106,7 +106,7 @@ describe('parseSrvr', () => {
     expect(parseSrvr(STAT_36)).toMatchObject({
       version: '3.6.1',
       mode: 'standalone',
-      latency: { minMs: 0, avgMs: 0.4333, maxMs: 4 },
+      latency: { avgMs: 0.4333, maxMs: 4 },
       zxid: 0x5cn,
     });
   });

@@ -19,21 +19,21 @@ const anyName = fc.oneof(
 
 describe('sequenceOf', () => {
   it.each([
-    ['lock-0000000003', 'lock-', 3],
-    [`_c_${uuid}-lock-0000000003`, `_c_${uuid}-lock-`, 3],
-    ['node0000000000', 'node', 0],
-    ['0000000007', '', 7],
-    ['qn-2147483647', 'qn-', 2147483647],
-    ['lock--2147483648', 'lock-', -2147483648],
-    ['lock-2147483648', 'lock', -2147483648],
-    ['__lock__-2147483648', '__lock__', -2147483648],
-    ['__lock__-2000000000', '__lock__', -2000000000],
-    ['lock-2000000000', 'lock-', 2000000000],
-    ['lock--000000001', 'lock-', -1],
-    ['-000000001', '', -1],
-    ['lock--0000000001', 'lock--', 1],
-  ])('reads %s', (name, prefix, sequence) => {
-    expect(sequenceOf(name)).toEqual({ prefix, sequence });
+    ['lock-0000000003', 3],
+    [`_c_${uuid}-lock-0000000003`, 3],
+    ['node0000000000', 0],
+    ['0000000007', 7],
+    ['qn-2147483647', 2147483647],
+    ['lock--2147483648', -2147483648],
+    ['lock-2147483648', -2147483648],
+    ['__lock__-2147483648', -2147483648],
+    ['__lock__-2000000000', -2000000000],
+    ['lock-2000000000', 2000000000],
+    ['lock--000000001', -1],
+    ['-000000001', -1],
+    ['lock--0000000001', 1],
+  ])('reads %s', (name, sequence) => {
+    expect(sequenceOf(name)).toBe(sequence);
   });
 
   it.each([
@@ -63,7 +63,7 @@ describe('sequenceOf', () => {
         const name = parts.join('') + format(sequence);
         // "--2000000000" reads as a negative number, the far likelier of the two.
         fc.pre(!(parts[1] === '-' && sequence >= 1_000_000_000));
-        expect(sequenceOf(name)).toEqual({ prefix: parts.join(''), sequence });
+        expect(sequenceOf(name)).toBe(sequence);
       }),
     );
   });
@@ -124,7 +124,7 @@ describe('sortNames', () => {
   it('orders sequential children by sequence, not by the UUID in front', () => {
     const names = ['_c_ffffffff-0e4f-4a6b-8c7d-9e0f1a2b3c4d-lock-0000000001'];
     names.unshift(`_c_${uuid}-lock-0000000002`, 'read-0000000010', 'write-0000000009');
-    expect(sortNames(names).map((name) => sequenceOf(name)?.sequence)).toEqual([1, 2, 9, 10]);
+    expect(sortNames(names).map(sequenceOf)).toEqual([1, 2, 9, 10]);
   });
 
   it('puts other names first, in natural order', () => {

@@ -159,7 +159,7 @@ export function fsyncOf({ fsyncMs, logDevice }: EnsembleInput): number {
   return fsyncMs > 0 ? fsyncMs / 1000 : (device?.fsync ?? 1e-3);
 }
 
-const APPEND_SECONDS = 20e-6;
+export const APPEND_SECONDS = 20e-6;
 
 function costsOf(input: EnsembleInput) {
   const preset = HARDWARE.find(({ id }) => id === input.hardware);
