@@ -228,10 +228,6 @@ export function parseExactJson(text: string): unknown {
   }) as unknown;
 }
 
-function isObject(value: unknown): value is object {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 function withoutPrototype(value: object): object {
   return Object.assign(Object.create(null) as object, value);
 }

@@ -1,8 +1,8 @@
+import * as l10n from '@vscode/l10n';
 import { Coalescer, Limiter } from '../base/async';
 import { DisposableStore, toDisposable, type Disposable } from '../base/disposable';
 import { Emitter } from '../base/event';
 import type { Logger } from '../base/logger';
-import { sumOf } from '../domain/math/arithmetic';
 import { isWithin, ROOT, type ZPath } from '../domain/znode/path';
 import { isEphemeral, type ZnodeStat } from '../domain/znode/stat';
 import type { ZkClient } from './client';
@@ -83,13 +83,9 @@ export class ZnodeModel implements Disposable {
     );
   }
 
-  /** What the model keeps: facets, and names in them. */
-  get size(): { facets: number; names: number } {
-    const all = this.facets.all();
-    return {
-      facets: all.length,
-      names: sumOf(all, ({ names }) => names?.length ?? 0),
-    };
+  /** How many facets the model keeps. */
+  get size(): number {
+    return this.facets.all().length;
   }
 
   /** Keeps a facet known and watched until disposed. Reading it is what `children` and `stat` do. */
@@ -106,7 +102,7 @@ export class ZnodeModel implements Disposable {
   async children(path: ZPath): Promise<readonly string[]> {
     const known = await this.ensure(path, 'children');
     if (known.names) return known.names;
-    throw known.error ?? new ZkError('NoNode', `${path} does not exist`, path);
+    throw known.error ?? new ZkError('NoNode', l10n.t('{0} does not exist', path), path);
   }
 
   /** The stat, from memory while it is held; undefined when there is no such znode. */

@@ -50,7 +50,7 @@ describe('pools in configuration files', () => {
     await vscode.workspace.applyEdit(edit);
     const [now, move] = await lensesOf();
     assert.match(now?.title ?? '', /^Hash ring · 2 servers/);
-    assert.match(move?.title ?? '', /^moves [\d.]+ % of the keys, [\d.]+ % needlessly$/);
+    assert.match(move?.title ?? '', /^moves [\d.]+ % of the keys, [\d.]+ % unnecessarily$/);
   });
 
   it('open as rings', async () => {

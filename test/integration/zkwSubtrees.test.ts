@@ -106,7 +106,9 @@ describe('zkw export, diff and import', () => {
     expect(await run('diff', source, `${address} /app`)).toBe('');
     if (name === 'tree.yaml') {
       const text = await readFile(source, 'utf8');
-      expect(text).toMatch(/^# Znodes of \S+ \/app\n# .* zxid 0x[0-9a-f]+ .* no snapshot\.\n\/:\n/);
+      expect(text).toMatch(
+        /^# Znodes of \S+ \/app\n# .* zxid 0x[0-9a-f]+; .* not a snapshot\.\n\/:\n/,
+      );
       expect(text).toContain('# ephemeral: /live\n');
       expect(text).toContain('/text: |\n  a=1\n  b=2\n');
     }
@@ -217,7 +219,7 @@ describe('zkw export, diff and import', () => {
   it('names what a broken file has wrong', async () => {
     const source = await file('broken.yaml', '/a: 1\nb: 2\n');
     const { code, stderr } = await zkw(['import', source, address, '/']);
-    expect([code, stderr]).toEqual([1, 'zkw: line 2: “b” is no path such as /a/b\n']);
+    expect([code, stderr]).toEqual([1, 'zkw: line 2: “b” is not a path such as /a/b\n']);
   });
 
   it('says what the server refused', async () => {

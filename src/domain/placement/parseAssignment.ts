@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { isObject, type JsonObject } from '../../base/json';
+import { isObject } from '../../base/json';
 import { sumOf } from '../math/arithmetic';
 import { problem, type Problem } from '../problem';
 import type { Assignment, AssignmentKind, Server } from './types';

@@ -15,7 +15,7 @@ export function describeMove(then: Ring, now: Ring): string {
   const { moved } = movement(before, after);
   const needless = needlessMovement(before, after, moved);
   return needless
-    ? l10n.t('moves {0} of the keys, {1} needlessly', percent(moved), percent(needless.share))
+    ? l10n.t('moves {0} of the keys, {1} unnecessarily', percent(moved), percent(needless.share))
     : l10n.t('moves {0} of the keys', percent(moved));
 }
 

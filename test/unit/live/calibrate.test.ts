@@ -228,7 +228,7 @@ describe('calibrate', () => {
     const idle = observed({ ...none, silent: 1 });
     const { parameters, ...others } = calibrate(plan, idle, NO_SESSIONS, 'today');
     const doubts = Object.fromEntries(parameters.map(({ field, doubt }) => [field, doubt]));
-    const why = '0 writes in 30 s: the rate is accurate to ±100 %';
+    const why = '0 writes in 30 s, so the rate may be off by 100 %';
     expect(doubts).toMatchObject({ 'ownLoad.writesPerSecond': why });
     expect(doubts).toHaveProperty(['ownLoad.sessions'], undefined);
     expect(doubts).not.toHaveProperty(['ownLoad.readsPerSecond']);
