@@ -1,8 +1,9 @@
 // @ts-check
 // Bundles the extension host, the command-line program, webviews and the tests that run inside VS Code.
-import { context, build, transform } from 'esbuild';
+
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
+import { context, build, transform } from 'esbuild';
 
 const production = process.argv.includes('--production');
 const watch = process.argv.includes('--watch');

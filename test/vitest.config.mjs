@@ -1,6 +1,7 @@
 // @ts-check
-import { defineConfig } from 'vitest/config';
+
 import { fileURLToPath } from 'node:url';
+import { defineConfig } from 'vitest/config';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 let order = 0;

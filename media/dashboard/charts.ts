@@ -1,10 +1,10 @@
-import { measuredText, valueText } from '../../src/domain/numbers';
 import { type Row, valueAt } from '../../src/domain/dashboard/rows';
 import type { DashboardStrings } from '../../src/domain/dashboard/strings';
+import { measuredText, valueText } from '../../src/domain/numbers';
 import type { DashboardChart } from '../../src/protocol/dashboard';
 import { element, setText } from '../shared/dom';
-import { fill } from '../shared/text';
 import { Probe } from '../shared/probe';
+import { fill } from '../shared/text';
 import { clock } from './clock';
 import { type Line, Plot, type PlotInput } from './plot';
 import { firstAfter, nearestRow } from './series';

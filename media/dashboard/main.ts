@@ -9,6 +9,7 @@ import type {
 import { Colours } from '../shared/colours';
 import { Disclosures } from '../shared/disclosure';
 import { element } from '../shared/dom';
+import { connectHost } from '../shared/host';
 import { onThemeChange } from '../shared/theme';
 import { ChartFigure } from './charts';
 import { Head } from './head';
@@ -17,7 +18,6 @@ import { allOf, peakOf, type Span, timesOf } from './series';
 import { Tables } from './tables';
 import '../shared/page.css';
 import './dashboard.css';
-import { connectHost } from '../shared/host';
 
 /** What the page keeps over a reload of the window. */
 interface PageState extends DashboardState {

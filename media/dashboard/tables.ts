@@ -1,10 +1,10 @@
-import { fullText } from '../../src/domain/numbers';
 import { valueAt, type Row } from '../../src/domain/dashboard/rows';
+import { fullText } from '../../src/domain/numbers';
 import type { DashboardNow, DashboardSnapshot } from '../../src/protocol/dashboard';
 import type { Disclosures } from '../shared/disclosure';
 import { element, setText } from '../shared/dom';
-import { fill } from '../shared/text';
 import { table } from '../shared/table';
+import { fill } from '../shared/text';
 import { clock } from './clock';
 
 /** What happened, the values as a table, and the percentiles: below the pictures. */

@@ -10,8 +10,8 @@ import {
   type Selection,
 } from 'd3';
 import type { Curve, CurveChart, Point } from '../../src/domain/capacity/charts/chart';
-import { percent, short, valueText, type Unit } from '../../src/domain/numbers';
 import type { ReportCurves } from '../../src/domain/capacity/report/types';
+import { percent, short, valueText, type Unit } from '../../src/domain/numbers';
 import { element, setText } from '../shared/dom';
 import { Probe } from '../shared/probe';
 import { apart, bottomOf, logTicks, nearest, topOf } from './scales';

@@ -13,6 +13,8 @@ import { Disclosures } from '../shared/disclosure';
 import { element } from '../shared/dom';
 import { Tooltips } from '../shared/tooltip';
 import { listen, saveState, savedState, tell } from './api';
+import { Figures } from './figures';
+import { InputSentences } from './inputSentences';
 import {
   adviceSection,
   barSections,
@@ -24,8 +26,6 @@ import {
   place,
   restSections,
 } from './sections';
-import { Figures } from './figures';
-import { InputSentences } from './inputSentences';
 import '../shared/page.css';
 import './report.css';
 

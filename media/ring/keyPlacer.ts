@@ -1,12 +1,12 @@
-import { createPlacement } from '../../src/domain/placement/createPlacement';
 import { zipf } from '../../src/domain/placement/balance';
+import { createPlacement } from '../../src/domain/placement/createPlacement';
 import type { Placement } from '../../src/domain/placement/types';
 import { isProblems } from '../../src/domain/problem';
+import { patternKeys } from '../../src/domain/ring/keyPattern';
+import { decodeLeniently } from '../../src/domain/textCoding';
 import { displayName } from '../../src/domain/znode/displayName';
 import type { RingKeyList, RingPlacementInput } from '../../src/protocol/ring';
 import type { KeyRow, KeySummary, PlaceInput, RowPage, RowQuery } from './placerMessages';
-import { decodeLeniently } from '../../src/domain/textCoding';
-import { patternKeys } from '../../src/domain/ring/keyPattern';
 
 const MAX_FLOWS = 300;
 /** Parts of the hash space in which keys are counted. */

@@ -1,8 +1,8 @@
 import { select } from 'd3';
+import { formatCount } from '../../src/domain/numbers';
 import type { RingSnapshot } from '../../src/protocol/ring';
 import { element, labelled, setText } from '../shared/dom';
 import { fill } from '../shared/text';
-import { formatCount } from '../../src/domain/numbers';
 import type { KeyRow, KeySummary, RowPage, RowQuery } from './placerMessages';
 import { VirtualTable, type Column } from './virtualTable';
 

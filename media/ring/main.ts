@@ -1,3 +1,4 @@
+import type { RingChoices } from '../../src/domain/ring/choices';
 import type {
   FromRingPage,
   RingComparison,
@@ -6,8 +7,11 @@ import type {
   RingSnapshot,
   ToRingPage,
 } from '../../src/protocol/ring';
-import '../shared/page.css';
+import { element, setText } from '../shared/dom';
+import { connectHost } from '../shared/host';
+import { fill } from '../shared/text';
 import { AdjustPanel } from './adjust';
+import { answerOf, reasonOf } from './answer';
 import { ComparePanel } from './compare';
 import { Controls } from './controls';
 import { KeyField } from './keyField';
@@ -17,17 +21,13 @@ import { arrange, Notes } from './notes';
 import { type Parts, partsOf } from './parts';
 import { Placer } from './placer';
 import type { KeySummary } from './placerMessages';
-import './picture.css';
-import './ring.css';
 import { RingPicture } from './ringPicture';
 import { saveImage } from './saveImage';
 import { ServerTable } from './serverTable';
 import { WhatIfPanel } from './whatIf';
-import type { RingChoices } from '../../src/domain/ring/choices';
-import { connectHost } from '../shared/host';
-import { element, setText } from '../shared/dom';
-import { fill } from '../shared/text';
-import { answerOf, reasonOf } from './answer';
+import '../shared/page.css';
+import './picture.css';
+import './ring.css';
 
 type SaveKind = 'copy' | 'png' | 'svg' | 'ring' | 'placement' | 'moves' | 'pool';
 const ALL: readonly SaveKind[] = ['copy', 'png', 'svg', 'placement', 'moves', 'ring', 'pool'];

@@ -1,6 +1,6 @@
 import { nameOf } from '../../src/domain/placement/members';
-import type { WhatIf } from '../../src/domain/placement/whatIf';
 import { typedServers } from '../../src/domain/placement/typedServers';
+import type { WhatIf } from '../../src/domain/placement/whatIf';
 import { displayName } from '../../src/domain/znode/displayName';
 import type { RingSnapshot } from '../../src/protocol/ring';
 import { fill } from '../shared/text';

@@ -1,5 +1,5 @@
-import type { WhatIf } from '../../src/domain/placement/whatIf';
 import { typedServers } from '../../src/domain/placement/typedServers';
+import type { WhatIf } from '../../src/domain/placement/whatIf';
 import type { RingServer, RingSnapshot } from '../../src/protocol/ring';
 import { element, setText } from '../shared/dom';
 import { offerPresets } from './controls';

@@ -1,9 +1,9 @@
-import * as l10n from '@vscode/l10n';
 import { writeFile } from 'node:fs/promises';
+import * as l10n from '@vscode/l10n';
 import { messageOf } from '../base/assert';
+import { parsePlan } from '../domain/capacity/plan/document';
 import { driftOf, outcomeOf, type Outcome } from '../domain/live/drift';
 import { driftText } from '../domain/live/driftText';
-import { parsePlan } from '../domain/capacity/plan/document';
 import { isProblems } from '../domain/problem';
 import type { ConnectionState, ZkClient } from '../zk/client';
 import type { HostPort } from '../zk/connectString';

@@ -1,7 +1,7 @@
-import { escapeXml } from '../domain/escape';
-import type { Comparison, Drift } from '../domain/live/drift';
 import { parsePath } from '../domain/capacity/plan/paths';
 import { PlanPlaces } from '../domain/capacity/plan/places';
+import { escapeXml } from '../domain/escape';
+import type { Comparison, Drift } from '../domain/live/drift';
 
 const SCHEMA =
   'https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json';

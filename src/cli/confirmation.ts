@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { hostname } from 'node:os';
 import { createInterface } from 'node:readline';
+import * as l10n from '@vscode/l10n';
 import type { ZkClient } from '../zk/client';
 import { formatHost, parseConnectString, type HostPort } from '../zk/connectString';
 import { parseDynamicConfig } from '../zk/ensemble/dynamicConfig';

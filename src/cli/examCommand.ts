@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { parsePlan } from '../domain/capacity/plan/document';
 import type { Exam } from '../domain/capacity/exam/exam';
 import { examColumns, examRows, examSummary, machineText } from '../domain/capacity/exam/examText';
+import { parsePlan } from '../domain/capacity/plan/document';
 import { columnsOf, padded } from '../domain/columns';
 import { planFacts, type PlanFacts } from '../domain/config/facts';
 import { short } from '../domain/numbers';

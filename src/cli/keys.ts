@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { open } from 'node:fs/promises';
+import * as l10n from '@vscode/l10n';
 import { messageOf } from '../base/assert';
 import { keyBytes, type KeyEncoding } from '../domain/placement/keyText';
 import { UsageError } from './command';

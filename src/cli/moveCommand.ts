@@ -1,13 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { escapeMarkdown } from '../domain/escape';
 import { fixedPercent } from '../domain/numbers';
+import { nameIn } from '../domain/placement/members';
 import {
   isSame,
   movement,
   movementByServer,
   type ServerMovement,
 } from '../domain/placement/movement';
-import { nameIn } from '../domain/placement/members';
 import { needlessMovement, type Needless } from '../domain/placement/needless';
 import { sameServers } from '../domain/placement/sameServers';
 import type { Placement } from '../domain/placement/types';

@@ -1,12 +1,12 @@
+import { open } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
-import type { Problem } from '../domain/problem';
+import { messageOf } from '../base/assert';
 import { createPlacement } from '../domain/placement/createPlacement';
 import { findPreset } from '../domain/placement/presets';
 import type { Options, OptionValue, Placement, Preset, Server } from '../domain/placement/types';
+import type { Problem } from '../domain/problem';
 import { parseServerList } from '../domain/ring/parseChoices';
 import { UsageError } from './command';
-import { open } from 'node:fs/promises';
-import { messageOf } from '../base/assert';
 
 interface Arguments {
   readonly preset?: string | undefined;

@@ -1,15 +1,15 @@
 import * as l10n from '@vscode/l10n';
+import { presets } from '../domain/placement/presets';
+import type { Placement } from '../domain/placement/types';
 import { printBalance } from './balanceCommand';
 import { readArguments, UsageError, type CommandGroup } from './command';
-import { encodingOf } from './keys';
 import { printIdentified } from './identifyCommand';
+import { encodingOf } from './keys';
 import { printMovement } from './moveCommand';
 import { complain, write } from './output';
 import { explainKey, placeKeys } from './placeCommand';
 import { placementOf, serversIn } from './placementArguments';
 import { poolOf } from './poolArguments';
-import { presets } from '../domain/placement/presets';
-import type { Placement } from '../domain/placement/types';
 
 const options = {
   pool: { type: 'string' },

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { readFile, stat } from 'node:fs/promises';
+import * as l10n from '@vscode/l10n';
 import { messageOf } from '../base/assert';
 import { MAX_DOCUMENT, parsePlan } from '../domain/capacity/plan/document';
 import { plan } from '../domain/capacity/plan/plan';

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { stat } from 'node:fs/promises';
+import * as l10n from '@vscode/l10n';
 import { createPlacement } from '../domain/placement/createPlacement';
 import type { Placement } from '../domain/placement/types';
 import { readPools } from '../domain/pools/readPools';

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { join } from 'node:path';
+import * as l10n from '@vscode/l10n';
 import { formatZxid } from '../domain/znode/format';
 import type { Content } from '../sandbox/contents';
 import { parseMoment, type Moment } from '../sandbox/dataFolder/moment';

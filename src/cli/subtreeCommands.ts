@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { existsSync } from 'node:fs';
+import * as l10n from '@vscode/l10n';
 import { decodeUtf8 } from '../domain/textCoding';
 import type { ZPath } from '../domain/znode/path';
 import type { ZkClient } from '../zk/client';

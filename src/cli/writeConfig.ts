@@ -1,20 +1,20 @@
-import * as l10n from '@vscode/l10n';
 import { lstat, mkdir, readFile, realpath, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import * as l10n from '@vscode/l10n';
 import type { PlanInput } from '../domain/capacity/plan/inputFields';
 import { missedTexts } from '../domain/capacity/plan/text';
-import { isProblems } from '../domain/problem';
 import type { FileChange } from '../domain/config/changes';
 import { configChanges } from '../domain/config/configChanges';
 import { type PlanFacts, planFacts } from '../domain/config/facts';
 import { isTarget, SERVER_TARGETS, type ConfigTarget, TARGETS } from '../domain/config/file';
 import { leavesFolder, realPathWith } from '../domain/config/inside';
-import { noteText } from '../domain/config/noteText';
 import { isName, nameFrom } from '../domain/config/names';
-import { FAILED, USAGE, UsageError } from './command';
-import { complain, write } from './output';
+import { noteText } from '../domain/config/noteText';
 import { hostsIn } from '../domain/config/servers';
 import { hasTlsKeys } from '../domain/config/tls';
+import { isProblems } from '../domain/problem';
+import { FAILED, USAGE, UsageError } from './command';
+import { complain, write } from './output';
 
 export interface WriteConfigOptions {
   readonly folder: string;

@@ -1,7 +1,7 @@
-import type { Unit } from '../domain/numbers';
 import type { Band } from '../domain/dashboard/bands';
 import type { PackedRows, Row } from '../domain/dashboard/rows';
 import type { DashboardStrings } from '../domain/dashboard/strings';
+import type { Unit } from '../domain/numbers';
 
 export interface DashboardChart {
   readonly id: string;

@@ -1,8 +1,8 @@
-import { ZkError } from '../zk/errors';
 import type { JuteReader } from '../zk/engine/juteReader';
 import type { JuteWriter } from '../zk/engine/juteWriter';
 import { OpCode } from '../zk/engine/protocol';
 import { readAcl } from '../zk/engine/records';
+import { ZkError } from '../zk/errors';
 import { writeStat } from './replyRecords';
 import type { Transaction } from './transaction';
 import type { DataTree } from './tree';

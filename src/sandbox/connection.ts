@@ -1,10 +1,10 @@
 import type { Socket } from 'node:net';
 import { PERMISSIONS, type AclEntry } from '../domain/znode/acl';
-import { serverCodeOf, ZkError } from '../zk/errors';
 import { FrameReader } from '../zk/engine/frames';
 import { JuteReader } from '../zk/engine/juteReader';
 import { JuteWriter } from '../zk/engine/juteWriter';
 import { OpCode, Xid } from '../zk/engine/protocol';
+import { serverCodeOf, ZkError } from '../zk/errors';
 import { digestIdentity, isPermitted, SUPERUSER, type Identity } from './access';
 import type { Database } from './database';
 import { handlerOf, type Client } from './requests';

@@ -1,11 +1,11 @@
 import { PERMISSIONS } from '../domain/znode/acl';
-import { serverCodeOf, ZkError } from '../zk/errors';
 import type { JuteReader } from '../zk/engine/juteReader';
 import type { JuteWriter } from '../zk/engine/juteWriter';
 import { OpCode } from '../zk/engine/protocol';
+import { serverCodeOf, ZkError } from '../zk/errors';
 import { requirePermission } from './access';
-import type { Database } from './database';
 import { readChange, type Change, type WriteReply } from './changes';
+import type { Database } from './database';
 import { writeStat, writeStrings } from './replyRecords';
 import { nodeAt, type Caller } from './writes';
 import { statOf } from './znode';

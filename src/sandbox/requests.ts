@@ -1,15 +1,15 @@
 import { PERMISSIONS } from '../domain/znode/acl';
-import { ZkError, type ZkErrorCode } from '../zk/errors';
 import type { JuteReader } from '../zk/engine/juteReader';
 import { AddWatchMode, OpCode, WatcherType } from '../zk/engine/protocol';
 import { readStrings, writeAcl } from '../zk/engine/records';
+import { ZkError, type ZkErrorCode } from '../zk/errors';
 import { requirePermission, visibleAcl } from './access';
 import { readChange, readSetAcl, type Change, type WriteReply } from './changes';
 import type { Database } from './database';
 import { multi, multiRead } from './multi';
 import { writeStat, writeStrings } from './replyRecords';
-import type { Watcher } from './watchTable';
 import type { WatcherKind } from './watches';
+import type { Watcher } from './watchTable';
 import { nodeAt, type Caller } from './writes';
 import { statOf, type Znode } from './znode';
 

@@ -1,8 +1,8 @@
 import { toDisposable } from '../base/disposable';
 import { OPEN_ACL } from '../domain/znode/acl';
 import type { ZPath } from '../domain/znode/path';
-import { ZkError } from '../zk/errors';
 import { CreateFlag } from '../zk/engine/protocol';
+import { ZkError } from '../zk/errors';
 import type { Database } from './database';
 import { readable } from './requests';
 import type { SampleClient, SampleCreate } from './sample/client';

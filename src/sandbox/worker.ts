@@ -4,8 +4,8 @@ import { messageOf } from '../base/assert';
 import { setLanguage } from '../domain/language';
 import { Contents } from './contents';
 import { Past } from './dataFolder/past';
-import { sizeOfTree } from './dataFolder/treeSize';
 import type { Position } from './dataFolder/recordedTree';
+import { sizeOfTree } from './dataFolder/treeSize';
 import { SandboxServer } from './server';
 import type { FromWorker, Tasks, ToWorker, WorkerInput } from './start';
 

@@ -1,8 +1,8 @@
 import { PERMISSIONS, type AclEntry } from '../domain/znode/acl';
 import { problemOfPath } from '../domain/znode/path';
 import type { ZnodeStat } from '../domain/znode/stat';
-import { ZkError, type ZkErrorCode } from '../zk/errors';
 import { CreateFlag } from '../zk/engine/protocol';
+import { ZkError, type ZkErrorCode } from '../zk/errors';
 import { requirePermission, resolvedAcl, type Identity } from './access';
 import type { Transaction } from './transaction';
 import { parentOf, SYSTEM_PATHS, type DataTree } from './tree';

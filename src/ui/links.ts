@@ -9,8 +9,8 @@ import { registerCommand, reportError } from './commands';
 import { Commands } from './contributions';
 import { placeOf } from './secrets';
 import type { Subjects } from './subjects';
-import type { UserInput } from './userInput';
 import { znodeUri } from './uri';
+import type { UserInput } from './userInput';
 
 export interface LinkPorts {
   /** `publisher.name`, the authority of the extension's links. */

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { displayName } from '../domain/znode/displayName';
 import { formatCount } from '../domain/numbers';
+import { displayName } from '../domain/znode/displayName';
 import { parsePath, ROOT, type ZPath } from '../domain/znode/path';
 import { SCHEME, SNAPSHOT_SCHEME } from './contributions';
 

@@ -1,6 +1,6 @@
+import { encodeUtf8 } from '../domain/textCoding';
 import { decodeValue } from '../domain/values/decode';
 import type { DecodeRule } from '../domain/values/rules';
-import { encodeUtf8 } from '../domain/textCoding';
 import { hexListing } from '../domain/znode/hex';
 import { zlibCodecs } from '../zk/zlibCodecs';
 

@@ -1,9 +1,9 @@
-import * as l10n from '@vscode/l10n';
-import { isObject } from '../base/json';
+import { randomUUID } from 'node:crypto';
 import { get, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
-import { randomUUID } from 'node:crypto';
+import * as l10n from '@vscode/l10n';
 import { messageOf } from '../base/assert';
+import { isObject } from '../base/json';
 import { formatHost, type HostPort } from './connectString';
 import { ServerCommandError } from './serverCommandError';
 import { collect, exchange, lost, type ServerCommandOptions } from './serverExchange';

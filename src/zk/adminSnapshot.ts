@@ -1,10 +1,10 @@
-import * as l10n from '@vscode/l10n';
 import { createWriteStream } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import { request, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import * as l10n from '@vscode/l10n';
 import { messageOf } from '../base/assert';
 import { formatHost, type HostPort } from './connectString';
 import { dial, type DialOptions } from './engine/dial';

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import type { Socket } from 'node:net';
+import * as l10n from '@vscode/l10n';
 import { messageOf } from '../base/assert';
 import { abortable } from '../base/async';
 import type { TlsOptions } from './client';

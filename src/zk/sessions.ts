@@ -1,5 +1,5 @@
-import { Emitter } from '../base/event';
 import type { Disposable } from '../base/disposable';
+import { Emitter } from '../base/event';
 import type { Logger } from '../base/logger';
 import type { ClientFactory, ClientOptions, Credential, ZkClient, ZkReader } from './client';
 import { Writer, type WriteEntry } from './edit/writer';

@@ -1,8 +1,8 @@
 // @ts-check
+
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-
 import { ensureDebianPackages } from '../tools/debian.mjs';
 
 const run = promisify(execFile);

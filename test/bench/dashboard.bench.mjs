@@ -4,6 +4,7 @@
  * five servers, and whether it follows a real ensemble under load without growing. Ten minutes by
  * default, at the shortest interval; the unit tests do hours with a clock of their own.
  */
+
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startKazoo } from '../tools/kazoo.mjs';

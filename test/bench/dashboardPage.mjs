@@ -1,5 +1,6 @@
 // @ts-check
 /** The dashboard's page in a browser of its own, with a host that the bench plays. */
+
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';

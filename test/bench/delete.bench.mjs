@@ -4,6 +4,7 @@
  * preview, with and without keeping what is lost) beside `zkCli.sh deleteall`, in one run on one
  * server. Every deletion is a process of its own, timed from its start to its end; rounds alternate.
  */
+
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { loadavg, tmpdir } from 'node:os';
@@ -11,7 +12,6 @@ import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
-
 import { ensureZooKeeper } from '../tools/zookeeper/install.mjs';
 import { startStandalone } from '../tools/zookeeper/server.mjs';
 import { printGoals } from './goals.mjs';

@@ -4,6 +4,7 @@
  * the C client, in one run on one server; `bulk` is the engine reading many znodes by one request.
  * Every walk is a process of its own; rounds alternate, medians are printed.
  */
+
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { loadavg, tmpdir } from 'node:os';
@@ -11,7 +12,6 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
-
 import { ensureKazoo } from '../tools/zookeeper/installKazoo.mjs';
 import { startStandalone } from '../tools/zookeeper/server.mjs';
 import { buildWalk } from './buildWalk.mjs';

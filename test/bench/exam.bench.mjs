@@ -3,6 +3,7 @@
  * `node test/bench/exam.bench.mjs [seconds] [random plans]`, after a build: puts the sample plans and some
  * random ones to the test, one after the other, and prints a table of how far the model was off.
  */
+
 import { execFile } from 'node:child_process';
 import { cp, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { loadavg, tmpdir } from 'node:os';

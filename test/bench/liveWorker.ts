@@ -1,6 +1,6 @@
+import { silentLogger } from '../../src/base/logger';
 import { childPath, type ZPath } from '../../src/domain/znode/path';
 import type { ZkClient } from '../../src/zk/client';
-import { silentLogger } from '../../src/base/logger';
 import { createNodeClient } from '../../src/zk/nodeClient';
 import { ZnodeModel } from '../../src/zk/znodeModel';
 

@@ -3,6 +3,7 @@
  * `node test/bench/load.bench.mjs [reads a second] [seconds]`, after a build, as root: whether `zkw load`
  * tells the same latencies as `tcpdump`, which sees each request and its answer go by.
  */
+
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';

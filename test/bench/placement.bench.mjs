@@ -4,6 +4,7 @@
  * Every measurement is a process of its own; rounds alternate, medians are printed. Times are CPU time,
  * since other work on the machine would slow down one of them more than another.
  */
+
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { loadavg, tmpdir } from 'node:os';
@@ -11,7 +12,6 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
-
 import { ensureNpmPeers, PEERS } from '../tools/placement/npmPeers.mjs';
 import { printGoals } from './goals.mjs';
 import { peersFor } from './placementPeers.mjs';

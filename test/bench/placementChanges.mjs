@@ -3,6 +3,7 @@
  * `node --expose-gc placementChanges.mjs <bundle of ours>`: prints what changes of the membership
  * cost at 1,000 servers of 160 points.
  */
+
 import { addresses, cpuMs, ourBuilder } from './placementPeers.mjs';
 
 const HASHED_KEYS = 1_000_000;

@@ -1,6 +1,6 @@
 // @ts-check
-import { createRequire } from 'node:module';
 
+import { createRequire } from 'node:module';
 import { ensureNpmPeers, PEERS } from '../tools/placement/npmPeers.mjs';
 
 /**

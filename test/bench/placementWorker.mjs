@@ -3,6 +3,7 @@
  * `node --expose-gc placementWorker.mjs <task> <servers> <bundle of ours>`: prints one line of JSON.
  * The task is the name of a peer, `ours` or `ours, keys as strings`: build time, memory, lookups.
  */
+
 import { addresses, cpuMs, ourBuilder, peerBuilder } from './placementPeers.mjs';
 
 const KEYS = 100_000;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { sentencesIn } from '../../src/domain/capacity/report/sentences';
 import { reportOf } from '../../src/domain/capacity/report/report';
+import { sentencesIn } from '../../src/domain/capacity/report/sentences';
 import { SAMPLES, sampleText } from '../unit/capacity/planSupport';
 import { printGoals } from './goals.mjs';
 

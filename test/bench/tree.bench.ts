@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { openWorkbench } from '../ui/support/openWorkbench';
 import { startKazoo } from '../tools/kazoo.mjs';
 import { startProxy } from '../tools/zookeeper/proxy.mjs';
 import { startStandalone } from '../tools/zookeeper/server.mjs';
+import { openWorkbench } from '../ui/support/openWorkbench';
 
 const CHILDREN = 5_000;
 const PAGE = 200;

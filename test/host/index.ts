@@ -3,9 +3,10 @@
  * expression) chooses files, `ZKW_TEST_REPORT` names the JSON file that carries the result back to
  * test/tools/run-host.mjs.
  */
-import Mocha from 'mocha';
+
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import Mocha from 'mocha';
 import { endZooKeepers } from './support/tools';
 
 interface Report {

@@ -1,15 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { ZkError } from '../../src/zk/errors';
 import { Random } from '../../src/base/random';
+import { ZkError } from '../../src/zk/errors';
 import { startKazoo, type Kazoo } from '../tools/kazoo.mjs';
+import { seedFrom } from '../tools/long';
 import { fourLetterWord } from '../tools/zookeeper/fourLetterWord.mjs';
 import { startProxy, type Proxy } from '../tools/zookeeper/proxy.mjs';
 import { startEnsemble } from '../tools/zookeeper/server.mjs';
 import type { ZkEnsemble } from '../tools/zookeeper/zkEnsemble.mjs';
 import { bytes, closeAll, connected, path, until } from './engineSupport';
 import { walked, WatchProcess } from './zkwProcess';
-import { seedFrom } from '../tools/long';
 
 const SECONDS = 180;
 const SEED = seedFrom('ZKW_CHAOS_SEED');

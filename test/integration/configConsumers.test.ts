@@ -1,4 +1,11 @@
+import { chmod, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, it, beforeAll } from 'vitest';
+import { planFacts } from '../../src/domain/config/facts';
+import { poolConfig } from '../../src/domain/config/pool';
+import { systemd } from '../../src/domain/config/systemd';
+import { isProblems } from '../../src/domain/problem';
 import {
   checkHaproxy,
   checkNginx,
@@ -8,15 +15,8 @@ import {
   testRules,
   ensureConfigPrograms,
 } from '../tools/configPrograms.mjs';
-import { isProblems } from '../../src/domain/problem';
-import { planFacts } from '../../src/domain/config/facts';
-import { poolConfig } from '../../src/domain/config/pool';
-import { systemd } from '../../src/domain/config/systemd';
 import { SAMPLES, sample } from '../unit/capacity/planSupport';
 import { fileOf, filesOf, sampleFacts } from '../unit/config/configSupport';
-import { chmod, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 
 /** Text from a plan that would end a string, a comment, a template or a line. */
 const HOSTILE = '"; rm -rf / #\n{{ $value }} ${HOME} %n \'\\ <!-- --> <<< \u2028x: y';

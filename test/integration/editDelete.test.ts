@@ -1,14 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-
 import type { ZPath } from '../../src/domain/znode/path';
 import { Pacer } from '../../src/zk/edit/pacer';
 import { survey } from '../../src/zk/edit/survey';
 import { ZkError } from '../../src/zk/errors';
 import { startProxy, type Proxy } from '../tools/zookeeper/proxy.mjs';
 import type { ZkServer } from '../tools/zookeeper/server.mjs';
-import { emptyServer } from './emptyServer';
 import { Editing } from './editSupport';
+import { emptyServer } from './emptyServer';
 import { bytes, closeAll, connected, path } from './engineSupport';
 
 /** Deleting subtrees of a real server, and everything that can come between. */

@@ -6,9 +6,9 @@ import { ZkError } from '../../src/zk/errors';
 import { effort } from '../tools/long';
 import { startProxy, type Proxy } from '../tools/zookeeper/proxy.mjs';
 import type { ZkServer } from '../tools/zookeeper/server.mjs';
-import { emptyServer } from './emptyServer';
 import { carry, elsewhere, look, planned, run } from './editCopySupport';
 import { Editing } from './editSupport';
+import { emptyServer } from './emptyServer';
 import { bytes, closeAll, connected, path } from './engineSupport';
 
 /** Copying and moving subtrees of a real server, and everything that can come between. */

@@ -16,9 +16,9 @@ import { effort } from '../tools/long';
 import { fourLetterWord } from '../tools/zookeeper/fourLetterWord.mjs';
 import { startProxy } from '../tools/zookeeper/proxy.mjs';
 import type { ZkServer } from '../tools/zookeeper/server.mjs';
-import { emptyServer } from './emptyServer';
-import { Editing } from './editSupport';
 import { carry, elsewhere } from './editCopySupport';
+import { Editing } from './editSupport';
+import { emptyServer } from './emptyServer';
 import { bytes, closeAll, connected, path, until } from './engineSupport';
 
 /** A window that is killed while it moves 2 MB, and the next window. */

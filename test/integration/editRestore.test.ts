@@ -1,14 +1,14 @@
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { previewLosses } from '../../src/ui/edit/deleteText';
 import { describeRefusals } from '../../src/ui/changeText';
+import { previewLosses } from '../../src/ui/edit/deleteText';
 import { recordOverwrite, recordWrite } from '../../src/zk/edit/undo';
 import { presenceOf } from '../../src/zk/presence';
 import { startKazoo } from '../tools/kazoo.mjs';
-import type { ZkServer } from '../tools/zookeeper/server.mjs';
 import { startProxy } from '../tools/zookeeper/proxy.mjs';
-import { emptyServer } from './emptyServer';
+import type { ZkServer } from '../tools/zookeeper/server.mjs';
 import { carry } from './editCopySupport';
 import { Editing } from './editSupport';
+import { emptyServer } from './emptyServer';
 import { bytes, closeAll, connected, errorOf, path } from './engineSupport';
 
 /** Undoing changes on a real server: what comes back, what can't, and what must be left alone. */

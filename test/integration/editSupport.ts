@@ -3,15 +3,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { silentLogger } from '../../src/base/logger';
 import type { ZPath } from '../../src/domain/znode/path';
+import { UndoFiles } from '../../src/ui/edit/undoFiles';
 import type { ZkClient } from '../../src/zk/client';
+import { applyChanges, type ApplyOutcome, type ChangeSet } from '../../src/zk/edit/changeSet';
 import { deleteTree, type DeleteOptions, type DeleteOutcome } from '../../src/zk/edit/deleteTree';
 import { Pacer } from '../../src/zk/edit/pacer';
 import { planRestore, type RestorePlan } from '../../src/zk/edit/restorePlan';
-import { applyChanges, type ApplyOutcome, type ChangeSet } from '../../src/zk/edit/changeSet';
 import { survey, type Survey } from '../../src/zk/edit/survey';
 import type { ChangeKind, UndoRecord, UndoWriter } from '../../src/zk/edit/undo';
 import { Writer } from '../../src/zk/edit/writer';
-import { UndoFiles } from '../../src/ui/edit/undoFiles';
 import { readTree } from '../../src/zk/tree/readTree';
 import { bytes, path, text } from './engineSupport';
 

@@ -5,10 +5,10 @@ import { ROOT, type ZPath } from '../../src/domain/znode/path';
 import type { CreateMode } from '../../src/zk/client';
 import { ZkError } from '../../src/zk/errors';
 import { startKazoo } from '../tools/kazoo.mjs';
+import { effort, seedFrom } from '../tools/long';
 import { emptyServer } from './emptyServer';
 import { closeAll, connected, until } from './engineSupport';
 import { startTestSandbox } from './sandboxSupport';
-import { effort, seedFrom } from '../tools/long';
 
 /**
  * The same random operations through three clients that share no code: ours, the untouched package

@@ -3,11 +3,11 @@ import { afterEach, beforeAll, expect, test } from 'vitest';
 import { Random } from '../../src/base/random';
 import type { ZPath } from '../../src/domain/znode/path';
 import { ZkError } from '../../src/zk/errors';
+import { seedFrom } from '../tools/long';
 import { startProxy } from '../tools/zookeeper/proxy.mjs';
 import type { ZkServer } from '../tools/zookeeper/server.mjs';
 import { emptyServer } from './emptyServer';
 import { bytes, closeAll, connected, path, text, until } from './engineSupport';
-import { seedFrom } from '../tools/long';
 
 /**
  * Random faults of the network under load. Every request must end in time; what was acknowledged

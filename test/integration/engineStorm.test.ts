@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import { silentLogger } from '../../src/base/logger';
 import { ROOT } from '../../src/domain/znode/path';
 import { ZnodeModel } from '../../src/zk/znodeModel';
+import { effort } from '../tools/long';
 import { closeAll, newClient } from './engineSupport';
 import { startFakeServer, type FakeConnection, type FakeRequest } from './fakeServer';
-import { effort } from '../tools/long';
 
 /** Servers that could make a client ask again and again. */
 

@@ -8,19 +8,19 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { LocalPorts as ServerPorts } from '../../src/domain/config/local';
 import { merge } from '../../src/domain/config/merge';
 import type { LocalProcess } from '../../src/ui/plan/local/choice';
-import { byScript } from '../../src/zk/local/programs';
 import { currentServers, readServer } from '../../src/ui/plan/local/setup';
-import { askStatus } from '../../src/zk/local/serverStatus';
 import { startLocal } from '../../src/ui/plan/local/startLocal';
 import { newestZxid } from '../../src/ui/plan/local/startOrder';
+import { byScript } from '../../src/zk/local/programs';
+import { askStatus } from '../../src/zk/local/serverStatus';
 import { type Answer, ScriptedUser } from '../fakes/userInput';
 import { classArchive } from '../tools/zookeeper/classArchive.mjs';
 import { LOG4J_PROPERTIES } from '../tools/zookeeper/config.mjs';
 import { ensureZooKeeper } from '../tools/zookeeper/install.mjs';
 import { freePorts } from '../tools/zookeeper/ports.mjs';
 import { QUICK_JVM } from '../tools/zookeeper/prepare.mjs';
-import { bytes, connected, path } from './engineSupport';
 import { filesOf, sampleFacts } from '../unit/config/configSupport';
+import { bytes, connected, path } from './engineSupport';
 
 /** What `zkServer.sh` and `zkEnv.sh` make of their jars and `CLASSPATH`. */
 const ZK_SERVER = (java: readonly string[], jars: string): string => `#!/bin/sh

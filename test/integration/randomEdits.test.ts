@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { silentLogger } from '../../src/base/logger';
+import { Random } from '../../src/base/random';
 import { OPEN_ACL } from '../../src/domain/znode/acl';
 import { childPath, parentPath, type ZPath } from '../../src/domain/znode/path';
 import { changeBelow } from '../../src/ui/edit/aclBelow';
@@ -22,12 +23,11 @@ import { MadeModes, type UndoStore } from '../../src/zk/edit/undo';
 import { Writer } from '../../src/zk/edit/writer';
 import type { Session } from '../../src/zk/sessions';
 import { readTree } from '../../src/zk/tree/readTree';
-import { Random } from '../../src/base/random';
 import { startKazoo } from '../tools/kazoo.mjs';
+import { effort, seedFrom } from '../tools/long';
 import { emptyServer } from './emptyServer';
 import { closeAll, bytes, connected, path, text } from './engineSupport';
 import { aclText, ShadowModel, type Deed, type Written } from './shadowModel';
-import { effort, seedFrom } from '../tools/long';
 
 /**
  * Random edits through the functions that the commands call, while kazoo edits the same tree between

@@ -1,4 +1,5 @@
 import { afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import { Random } from '../../src/base/random';
 import { OPEN_ACL } from '../../src/domain/znode/acl';
 import type { ZPath } from '../../src/domain/znode/path';
 import { baseOf } from '../../src/ui/fs/bases';
@@ -6,13 +7,12 @@ import { saveZnode, type SavePorts } from '../../src/ui/fs/save';
 import type { TransactionStep, ZkClient } from '../../src/zk/client';
 import { applyChanges } from '../../src/zk/edit/changeSet';
 import type { Session } from '../../src/zk/sessions';
-import { Random } from '../../src/base/random';
+import { effort, seedFrom } from '../tools/long';
 import type { ZkServer } from '../tools/zookeeper/server.mjs';
-import { emptyServer } from './emptyServer';
 import { planned, run } from './editCopySupport';
 import { Editing } from './editSupport';
+import { emptyServer } from './emptyServer';
 import { bytes, closeAll, connected, path } from './engineSupport';
-import { effort, seedFrom } from '../tools/long';
 
 /**
  * A znode that another client deletes and creates anew between our last look and our write may have

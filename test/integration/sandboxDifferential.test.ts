@@ -5,10 +5,10 @@ import type { ZPath } from '../../src/domain/znode/path';
 import type { ZnodeStat } from '../../src/domain/znode/stat';
 import type { CreateMode } from '../../src/zk/client';
 import { ZkError } from '../../src/zk/errors';
+import { effort, seedFrom } from '../tools/long';
 import { startStandalone } from '../tools/zookeeper/server.mjs';
 import { closeAll, connected, hasWatches, type Watched } from './engineSupport';
 import { startTestSandbox, type TestSandbox } from './sandboxSupport';
-import { effort, seedFrom } from '../tools/long';
 
 /**
  * The same random operations on a real server and on the sandbox. Everything answered must be equal:

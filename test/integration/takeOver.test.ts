@@ -11,8 +11,8 @@ import { collect, differences, UNLIMITED, type TreeZnode } from '../../src/zk/tr
 import { exportTree } from '../../src/zk/tree/exportTree';
 import { liveTree } from '../../src/zk/tree/openTree';
 import { parseTree } from '../../src/zk/tree/treeFile';
-import type { ZkServer } from '../tools/zookeeper/server.mjs';
 import { effort, seedFrom } from '../tools/long';
+import type { ZkServer } from '../tools/zookeeper/server.mjs';
 import { Editing } from './editSupport';
 import { emptyServer } from './emptyServer';
 import { bytes, closeAll, connected, path } from './engineSupport';

@@ -1,10 +1,10 @@
+import { type GroupCommitInput } from '../../src/domain/capacity/ensemble/groupCommit';
+import { majority } from '../../src/domain/quorum';
 import { durations } from './durations';
 import { type Estimate, Estimator } from './estimate';
+import { onDisk, poissonArrivals, type SimulatedLog } from './logSimulation';
 import { seededRandom } from './random';
 import { type SimulationSetup, withDefaults, withoutWarmUp } from './setup';
-import { type GroupCommitInput } from '../../src/domain/capacity/ensemble/groupCommit';
-import { onDisk, poissonArrivals, type SimulatedLog } from './logSimulation';
-import { majority } from '../../src/domain/quorum';
 
 /** `maxBatchSize` of ZooKeeper: transactions that one fsync covers at most. */
 export const MAX_BATCH = 1000;

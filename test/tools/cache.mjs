@@ -1,5 +1,6 @@
 // @ts-check
 /** Programs that the tests install for themselves and not into the machine, once for all runs. */
+
 import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';

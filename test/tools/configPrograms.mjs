@@ -1,11 +1,11 @@
 // @ts-check
 /** The programs that read written configuration files, asked whether they would take them. */
+
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-
 import { ensureDebianPackages } from './debian.mjs';
 
 const run = promisify(execFile);

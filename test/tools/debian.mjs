@@ -3,6 +3,7 @@
  * System packages for the tests. CI runs as root on Debian, so a missing program is installed there
  * and then; elsewhere the message names what to install by hand.
  */
+
 import { execFile, spawn } from 'node:child_process';
 import { access } from 'node:fs/promises';
 import { promisify } from 'node:util';

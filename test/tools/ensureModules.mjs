@@ -3,6 +3,7 @@
  * Installs node_modules where a script needs them. Only Node's own modules are imported here: this
  * has to run in a clone in which nothing is installed yet.
  */
+
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFile, stat, writeFile } from 'node:fs/promises';

@@ -1,4 +1,5 @@
 // @ts-check
+
 import { existsSync } from 'node:fs';
 import { ensureDebianPackages } from './debian.mjs';
 

@@ -1,6 +1,6 @@
 // @ts-check
-import { fileURLToPath } from 'node:url';
 
+import { fileURLToPath } from 'node:url';
 import { ensureKazoo } from './zookeeper/installKazoo.mjs';
 import { JsonLines } from './zookeeper/jsonLines.mjs';
 import { bytes, statOf } from './zookeeper/kazooData.mjs';

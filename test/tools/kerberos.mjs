@@ -1,5 +1,6 @@
 // @ts-check
 /** A Kerberos realm on this machine, for this process and its children: a KDC, users and servers. */
+
 import { spawn } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

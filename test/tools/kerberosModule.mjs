@@ -3,6 +3,7 @@
  * The module `kerberos` as VS Code carries it, in a folder that looks like VS Code's own. The package has
  * no binary, and its install script would download one.
  */
+
 import { execFile } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';

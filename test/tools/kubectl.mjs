@@ -3,6 +3,7 @@
  * A `kubectl` in the PATH that behaves as the real one does for what is asked of it here: it lists
  * contexts and StatefulSets, and forwards a port to a server of this machine until a connection is refused.
  */
+
 import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,5 +1,6 @@
 // @ts-check
 /** Suites side by side, with an output that reads as if they had run one after the other. */
+
 import { spawn } from 'node:child_process';
 import { constants, setPriority } from 'node:os';
 import { prepare } from './prepare.mjs';

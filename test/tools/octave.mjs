@@ -1,8 +1,8 @@
 // @ts-check
 /** GNU Octave with its package `queueing`: an independent implementation of the textbook formulas. */
+
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-
 import { ensureDebianPackages } from './debian.mjs';
 
 const run = promisify(execFile);

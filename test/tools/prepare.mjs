@@ -4,6 +4,7 @@
  * go, the VS Codes, and the versions of ZooKeeper. What can't be installed is left to the suite,
  * which says what it misses.
  */
+
 import { CONFIG_PACKAGES } from './configPrograms.mjs';
 import { ensureDebianPackages } from './debian.mjs';
 import { missingHexdump } from './hexdump.mjs';

@@ -5,6 +5,7 @@
  *   npx esbuild test/tools/recordTraffic.ts --bundle --platform=node --outfile=dist/record.cjs
  *   node dist/record.cjs
  */
+
 import { writeFile } from 'node:fs/promises';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { OPEN_ACL } from '../../src/domain/znode/acl';

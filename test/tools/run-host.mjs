@@ -7,11 +7,12 @@
  * program that `VSCODE_EXECUTABLE_PATH` names, or with `ZKW_VSCODE_DOWNLOAD=1` what
  * `@vscode/test-electron` downloads.
  */
-import { runTests } from '@vscode/test-electron';
+
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { runTests } from '@vscode/test-electron';
 import { CLEAN_WINDOW, PLAIN_EDITORS } from './vscode/settings.mjs';
 import { HOSTS, hostName } from './vscode/versions.mjs';
 import { makeWorkspace } from './vscode/workspace.mjs';

@@ -3,6 +3,7 @@
  * SSH servers on this machine, one behind the other, and an `ssh` in the PATH that knows them by name:
  * `bastion`, and `inner`, which is reached through it.
  */
+
 import { execFile, spawn } from 'node:child_process';
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir, userInfo } from 'node:os';

@@ -1,5 +1,6 @@
 // @ts-check
 /** The suites of `npm test` and `npm run check`: how each is started, and what its result is. */
+
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -2,6 +2,7 @@
 // `npm test`: installs what is missing, runs every suite of tests, and closes with one line of counts.
 // `npm test -- unit host` runs these suites only; `npm test -- unit path` those test files of it.
 // `check` and `tests` stand for their suites.
+
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, rmSync } from 'node:fs';
 import { ensureModules } from './ensureModules.mjs';

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { startProxy, type Proxy } from '../tools/zookeeper/proxy.mjs';
 import type { ZPath } from '../../src/domain/znode/path';
 import { createNodeClient } from '../../src/zk/nodeClient';
+import { startProxy, type Proxy } from '../tools/zookeeper/proxy.mjs';
 import type { Pane } from './support/pane';
 import type { Scene } from './support/scene';
 import { Wizard } from './support/wizard';

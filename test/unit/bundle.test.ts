@@ -1,5 +1,5 @@
-import { build } from 'esbuild';
 import { isBuiltin } from 'node:module';
+import { build } from 'esbuild';
 import { expect, it } from 'vitest';
 
 /** Both are loaded when VS Code starts the extension. */

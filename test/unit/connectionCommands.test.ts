@@ -4,7 +4,6 @@ import { Emitter } from '../../src/base/event';
 import { silentLogger } from '../../src/base/logger';
 import type { ConnectionProfile } from '../../src/domain/connection';
 import { ConnectionChooser } from '../../src/ui/connections/chooser';
-import { ClientLoader } from '../../src/zk/clientLoader';
 import { ConnectionStore } from '../../src/ui/connections/connectionStore';
 import { Connector } from '../../src/ui/connections/connector';
 import { ConnectionEditor } from '../../src/ui/connections/editor';
@@ -14,11 +13,12 @@ import { Commands } from '../../src/ui/contributions';
 import { Secrets } from '../../src/ui/secrets';
 import { Cancelled } from '../../src/ui/userInput';
 import type { ClientOptions, Credential } from '../../src/zk/client';
+import { ClientLoader } from '../../src/zk/clientLoader';
 import { ZkError } from '../../src/zk/errors';
 import { CONNECTED, FakeClient } from '../fakes/client';
 import { FakeFiles } from '../fakes/files';
-import { NOTHING_FOUND } from '../fakes/wizard';
 import { ScriptedUser, type Answer } from '../fakes/userInput';
+import { NOTHING_FOUND } from '../fakes/wizard';
 import { refused } from '../fakes/wizard';
 
 /** The window's sessions as far as connecting goes. */

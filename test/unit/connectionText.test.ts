@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { describeProblem } from '../../src/ui/connections/problemText';
-import { plainLines, plainText } from '../../src/ui/plainText';
 import { describeFailure } from '../../src/ui/failureText';
+import { plainLines, plainText } from '../../src/ui/plainText';
 import { describeState, summarize } from '../../src/ui/stateText';
 import type { ConnectionState } from '../../src/zk/client';
 import type { ConnectFailure } from '../../src/zk/connectFailure';

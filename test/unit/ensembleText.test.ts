@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { quorumOf } from '../../src/domain/metrics/quorum';
-import type { VoteRule } from '../../src/domain/metrics/voteGroups';
 import { serverWindow } from '../../src/domain/metrics/serverWindow';
+import type { VoteRule } from '../../src/domain/metrics/voteGroups';
 import { factsOf } from '../../src/ui/ensemble/facts';
 import { describeMember, milliseconds } from '../../src/ui/ensemble/text';
 import { describeNoQuorum, describeQuorum } from '../../src/ui/quorumText';

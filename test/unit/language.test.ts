@@ -1,12 +1,12 @@
-import { build } from 'esbuild';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { build } from 'esbuild';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type * as Facts from '../../src/domain/config/facts';
+import { TARGETS } from '../../src/domain/config/file';
 import type * as Write from '../../src/domain/config/write';
 import type * as Language from '../../src/domain/language';
-import { TARGETS } from '../../src/domain/config/file';
 import { sample, SAMPLES } from './capacity/planSupport';
 import { filesOf, sampleFacts } from './config/configSupport';
 

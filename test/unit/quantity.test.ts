@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readPlan } from '../../src/domain/capacity/plan/document';
-import { isProblems } from '../../src/domain/problem';
-import { measureOf } from '../../src/domain/fields/measures';
 import { leavesOf } from '../../src/domain/capacity/plan/paths';
+import { measureOf } from '../../src/domain/fields/measures';
+import { isProblems } from '../../src/domain/problem';
 import * as quantity from '../../src/domain/quantity';
 
 const { formatQuantity, parseQuantity } = quantity;

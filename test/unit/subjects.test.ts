@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Session } from '../../src/zk/sessions';
 import type { ZPath } from '../../src/domain/znode/path';
 import type { Place } from '../../src/ui/place';
 import { SELECTION, Subjects } from '../../src/ui/subjects';
+import type { Session } from '../../src/zk/sessions';
 import { ScriptedUser, type Answer } from '../fakes/userInput';
 
 const at = (connectionId: string, path: string): Place => ({ connectionId, path: path as ZPath });

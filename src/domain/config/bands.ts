@@ -1,7 +1,7 @@
 import { SNAPSHOT_ENTRY } from '../capacity/ensemble/files';
 import { outstandingPerServer } from '../capacity/ensemble/limits';
-import { majority } from '../quorum';
 import { bytes, MIB, ms, percent, short, significant } from '../numbers';
+import { majority } from '../quorum';
 import { because, heapMiB, isPlannedAlone, type PlanFacts } from './facts';
 
 /** Reality may exceed the planned load by half, and planned state by a fifth, before it is news. */

@@ -12,9 +12,9 @@ import { openFilesReason, processMiB, processReason, type PlanFacts } from './fa
 import type { ConfigFile } from './file';
 import { isStandalone, type PlannedServer, planServers } from './servers';
 import { reason, yamlText } from './text';
+import { stepReasons, voterStep } from './voterStep';
 import { type WriteResult, writtenStep } from './writeResult';
 import { planLine } from './zooCfg';
-import { stepReasons, voterStep } from './voterStep';
 import { METRICS_PORT } from './zooKeys';
 
 const PATH = 'docker-compose.yml';

@@ -1,4 +1,5 @@
 import { block } from './blocks';
+import { certificates } from './certificates';
 import type { PlanFacts } from './facts';
 import type { ConfigFile } from './file';
 import { checksBefore, type MembershipChange, membershipChange } from './runbook';
@@ -13,7 +14,6 @@ import {
   planServers,
 } from './servers';
 import { items, oneLine } from './text';
-import { certificates } from './certificates';
 import { type VoterStep, voterStep } from './voterStep';
 import { planLine } from './zooCfg';
 import { diskKeys, timeoutKeys, WORDS } from './zooKeys';

@@ -2,6 +2,7 @@ import type { PlanFacts } from './facts';
 import type { ConfigFile } from './file';
 import { serverLineText } from './serverLine';
 import { isStandalone, type PlannedServer } from './servers';
+import { keysText, planLine } from './zooCfg';
 import {
   ADMIN_KEYS,
   type ConfigKey,
@@ -11,7 +12,6 @@ import {
   timeoutKeys,
   WORDS,
 } from './zooKeys';
-import { keysText, planLine } from './zooCfg';
 
 /** Ports of one server on this machine; all servers together need different ones. */
 export interface LocalPorts {

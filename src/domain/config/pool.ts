@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { isProblems, type Problem } from '../problem';
 import { parseAddress } from '../address';
 import { createPlacement } from '../placement/createPlacement';
 import type { Options, Server } from '../placement/types';
+import { isProblems, type Problem } from '../problem';
 import {
   type CheckedPool,
   writeEnvoy,

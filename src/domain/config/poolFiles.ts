@@ -1,12 +1,12 @@
-import { poolUse } from '../capacity/plan/inputFields';
 import { parseAddress } from '../address';
+import { poolUse } from '../capacity/plan/inputFields';
 import type { Server } from '../placement/types';
+import { isProblems } from '../problem';
 import { block } from './blocks';
 import type { PlanFacts } from './facts';
 import type { ConfigFile, PreservedPart } from './file';
 import { poolConfig, poolProgramOf } from './pool';
 import { HAPROXY_KEYS, NGINX_KEYS } from './poolWriters';
-import { isProblems } from '../problem';
 import { reason } from './text';
 import { planLine } from './zooCfg';
 

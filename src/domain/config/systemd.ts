@@ -1,8 +1,8 @@
 import { block } from './blocks';
 import { openFilesReason, processMiB, processReason, type PlanFacts } from './facts';
 import type { ConfigFile } from './file';
-import { oneLine, reason } from './text';
 import { folderKeys } from './hostKeys';
+import { oneLine, reason } from './text';
 import { CONF_DIR, planLine } from './zooCfg';
 import { cfgValue, parseZooCfg } from './zooCfgParse';
 

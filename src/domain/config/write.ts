@@ -1,13 +1,13 @@
-import { isProblems, type Problem } from '../problem';
 import { inEnglish } from '../language';
+import { isProblems, type Problem } from '../problem';
 import { compose } from './compose';
 import type { ExistingFiles } from './existing';
 import type { PlanFacts } from './facts';
 import type { ConfigTarget } from './file';
 import { grafanaDashboard } from './grafana';
 import { javaEnv, ownHeapMiB } from './javaEnv';
-import { kubernetes } from './kubernetes';
 import { keeper, KEEPER_FILE, keeperServers, nextKeepers } from './keeper';
+import { kubernetes } from './kubernetes';
 import { localEnsemble, type LocalPorts } from './local';
 import { poolFiles } from './poolFiles';
 import { prometheusRules } from './prometheus';

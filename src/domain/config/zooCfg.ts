@@ -5,6 +5,7 @@ import { isListKey, type ServerList } from './serverList';
 import { isStandalone, type PlannedServer } from './servers';
 import { oneLine, reason, REASON } from './text';
 import { isTlsKey, tlsKeys } from './tls';
+import { parseZooCfg, type ZooCfg } from './zooCfgParse';
 import {
   ADMIN_KEYS,
   ALONE,
@@ -17,7 +18,6 @@ import {
   timeoutKeys,
   WORDS,
 } from './zooKeys';
-import { parseZooCfg, type ZooCfg } from './zooCfgParse';
 
 /** Where `zoo.cfg` and its dynamic file lie on a server. */
 export const CONF_DIR = '/etc/zookeeper/conf';

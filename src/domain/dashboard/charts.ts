@@ -1,8 +1,8 @@
-import type { Unit } from '../numbers';
 import type { EnsembleSample } from '../metrics/ensembleSample';
 import type { EnsembleWindow } from '../metrics/ensembleWindow';
 import type { ServerSample } from '../metrics/sample';
 import type { ServerWindow } from '../metrics/serverWindow';
+import type { Unit } from '../numbers';
 
 /** The charts of the dashboard, in their order on the page and in a row of values. */
 export const CHARTS = [

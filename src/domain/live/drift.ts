@@ -1,7 +1,7 @@
-import type { EnsembleSample } from '../metrics/ensembleSample';
+import type { PlanInput } from '../capacity/plan/inputFields';
 import { because, heapMiB, planFacts } from '../config/facts';
 import { limitKeys, timeoutKeys } from '../config/zooKeys';
-import type { PlanInput } from '../capacity/plan/inputFields';
+import type { EnsembleSample } from '../metrics/ensembleSample';
 import { isProblems, type Problem } from '../problem';
 import { configDrift, HEAP, type ServerConf } from './configDrift';
 import { driftOfLoad, driftOfService, driftOfState } from './driftOfNumbers';

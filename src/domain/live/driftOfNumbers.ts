@@ -1,13 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { SNAPSHOT_ENTRY } from '../capacity/ensemble/files';
-import type { Evaluation } from '../capacity/plan/evaluate';
 import { fsyncOf } from '../capacity/plan/ensembleShape';
+import type { Evaluation } from '../capacity/plan/evaluate';
 import { hasUses, type PlanInput } from '../capacity/plan/inputFields';
+import { LEAST_RATE, LOAD, STATE } from '../config/bands';
 import { bytes, MIB, short, significant } from '../numbers';
 import type { Comparison } from './drift';
 import type { Observation } from './observation';
 import { fsyncOfServers, modelAt, serverTime } from './residuals';
-import { LEAST_RATE, LOAD, STATE } from '../config/bands';
 import { silenceText } from './silence';
 
 /** Standard deviations of a Poisson count. */

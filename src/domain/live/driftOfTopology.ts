@@ -1,4 +1,6 @@
 import * as l10n from '@vscode/l10n';
+import type { Evaluation } from '../capacity/plan/evaluate';
+import type { PlanInput } from '../capacity/plan/inputFields';
 import {
   type EnsembleSample,
   type MemberSample,
@@ -6,8 +8,6 @@ import {
   silentLeaderOf,
 } from '../metrics/ensembleSample';
 import { quorumOf, type QuorumState } from '../metrics/quorum';
-import type { Evaluation } from '../capacity/plan/evaluate';
-import type { PlanInput } from '../capacity/plan/inputFields';
 import type { Comparison } from './drift';
 
 /** Who should be there, who is a member, and who answers. */

@@ -55,7 +55,7 @@ export function driftText(drift: Drift): string {
 }
 
 export function headroomText(headroom: Headroom): string {
-  if (headroom.kind === 'unknown') return l10n.t('unknown: {0}.', headroom.why);
+  if (headroom.kind === 'unknown') return l10n.t('unknown ({0}).', headroom.why);
   const { load, capacity, left, linearHours, exponentialHours, why } = headroom;
   const now =
     left > 0

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
+import { mixedThroughput } from '../capacity/ensemble/throughput';
+import type { Evaluation } from '../capacity/plan/evaluate';
 import { sum, sumOf } from '../math/arithmetic';
 import type { EnsembleSample } from '../metrics/ensembleSample';
 import type { EnsembleWindow } from '../metrics/ensembleWindow';
-import type { Evaluation } from '../capacity/plan/evaluate';
-import { mixedThroughput } from '../capacity/ensemble/throughput';
 import { short } from '../numbers';
 import { type Observation, silentServers, whole } from './observation';
 import { silenceText } from './silence';

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
+import type { PlanInput } from '../capacity/plan/inputFields';
+import { type FieldPath, parsePath } from '../capacity/plan/paths';
 import { sum } from '../math/arithmetic';
 import { type EnsembleSample, sampleOf } from '../metrics/ensembleSample';
 import { calibrate, type SessionFacts } from './calibrate';
 import type { Observation } from './observation';
-import type { PlanInput } from '../capacity/plan/inputFields';
-import { type FieldPath, parsePath } from '../capacity/plan/paths';
 
 /** The value of an input that was read somewhere, and from what: metrics or a key. */
 export interface FoundInput {

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { sum, sumOf } from '../math/arithmetic';
-import { type Problem, problem } from '../problem';
 import { type EnsembleSample, type MemberSample, sampleOf } from '../metrics/ensembleSample';
 import { type EnsembleWindow, ensembleWindow, type PingRate } from '../metrics/ensembleWindow';
 import { quorumOf } from '../metrics/quorum';
 import type { ServerWindow } from '../metrics/serverWindow';
 import { short } from '../numbers';
+import { type Problem, problem } from '../problem';
 
 /** What an ensemble did between two samples, and what it holds. Rates per second. */
 export interface Observation {

@@ -1,6 +1,4 @@
 import * as l10n from '@vscode/l10n';
-import { NO_LOAD } from '../capacity/scenarios/load';
-import { isProblems } from '../problem';
 import {
   APPEND_SECONDS,
   type EnsembleShape,
@@ -8,7 +6,9 @@ import {
   shapeEnsemble,
 } from '../capacity/plan/ensembleShape';
 import type { EnsembleInput } from '../capacity/plan/inputFields';
+import { NO_LOAD } from '../capacity/scenarios/load';
 import { short, signedPercent } from '../numbers';
+import { isProblems } from '../problem';
 import type { Observation } from './observation';
 
 /** What the model says at the observed load beside what the servers say. */

@@ -1,9 +1,9 @@
-import { type ZPath } from '../znode/path';
 import { parseAddress } from '../address';
+import { type ZPath } from '../znode/path';
 import { isCuratorInstance } from './curator';
+import { JOB_INSTANCE } from './elasticJob';
 import { hasAddress } from './generic';
 import { HBASE_NAME } from './hbase';
-import { JOB_INSTANCE } from './elasticJob';
 import { parseHelixInstance } from './helix';
 import { readObject } from './json';
 import type { MembershipKind } from './kinds';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { JsonObject } from '../../base/json';
-import { decodeUtf8 } from '../textCoding';
 import { addressOf, parseAddress } from '../address';
+import { decodeUtf8 } from '../textCoding';
 import { field, readObject } from './json';
 import type { ChildInput, Draft } from './member';
 

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { baseName } from '../znode/path';
 import { addressOf } from '../address';
+import { baseName } from '../znode/path';
 import { type ChildInput, type Draft, type MembershipInput } from './member';
 
 export const HBASE_NAME = /^([^,]+),(\d{1,5}),(\d{1,19})$/;

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { isObject, type JsonObject } from '../../base/json';
-import { isGzip } from '../znode/text';
 import { decodeUtf8 } from '../textCoding';
+import { isGzip } from '../znode/text';
 
 /** As large as a znode can be by default (`jute.maxbuffer`), and deeper than any registration. */
 const MAX_BYTES = 1 << 20;

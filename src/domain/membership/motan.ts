@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { baseName } from '../znode/path';
 import { parseAddress } from '../address';
+import { baseName } from '../znode/path';
 import { type ChildInput, type Draft, type MembershipInput } from './member';
 
 /**

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { assertNever } from '../../base/assert';
+import { nameOf } from '../placement/members';
 import { displayName } from '../znode/displayName';
 import { compareNames } from '../znode/names';
 import { parseCodisGroup, parseCodisProxy } from './codis';
@@ -21,7 +22,6 @@ import {
   type MembershipInput,
   type Report,
 } from './member';
-import { nameOf } from '../placement/members';
 import { parseMotanServer } from './motan';
 import { parseProvider } from './providerUrl';
 import { parseServerset } from './serverset';

@@ -1,6 +1,6 @@
 import { sum } from '../math/arithmetic';
-import { type EnsembleSample, leaderOf, memberAt, roleOf, sampleOf } from './ensembleSample';
 import { splitZxid } from '../znode/format';
+import { type EnsembleSample, leaderOf, memberAt, roleOf, sampleOf } from './ensembleSample';
 import type { ServerSample } from './sample';
 import { serverWindow, type ServerWindow } from './serverWindow';
 

@@ -1,6 +1,6 @@
+import { isVoteKey } from '../config/serverLine';
 import { sum } from '../math/arithmetic';
 import { majority } from '../quorum';
-import { isVoteKey } from '../config/serverLine';
 
 /** `group.N` and `weight.N` of a dynamic configuration (ZooKeeper's QuorumHierarchical). */
 export interface VoteGroups {

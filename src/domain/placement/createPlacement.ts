@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { isProblems, type Problem } from '../problem';
-import { assignmentOwners, parseAssignment, unknownOwners } from './parseAssignment';
 import { membersOf } from './members';
+import { assignmentOwners, parseAssignment, unknownOwners } from './parseAssignment';
 import { newPlacement } from './placement';
 import { findDefinition } from './presets';
 import type { Definition } from './presets/rules';

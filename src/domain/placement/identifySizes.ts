@@ -1,6 +1,6 @@
 import { sum } from '../math/arithmetic';
-import type { SeenOwner } from './identify';
 import { newSink, type Member } from './division/points';
+import type { SeenOwner } from './identify';
 import { isUp, membersOf } from './members';
 import type { Definition, Rules } from './presets/rules';
 import type { Placement } from './types';

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { sum } from '../math/arithmetic';
 import type { Problem } from '../problem';
-import { decidingPoint, explainKey } from './explain';
 import type { Division } from './division/division';
 import { buildPoints, mergePoints, type Member, type Points } from './division/points';
 import { HashRing } from './division/ring';
 import { pick, sortedOrder } from './division/sort';
+import { decidingPoint, explainKey } from './explain';
 import { isUp, membersOf, nameIn } from './members';
 import type { Definition, Rules } from './presets/rules';
 import type {

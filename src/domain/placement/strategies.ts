@@ -1,10 +1,10 @@
-import { encodeUtf8 } from '../textCoding';
 import { isProblems } from '../problem';
+import { encodeUtf8 } from '../textCoding';
 import { balanceOf, fairShares, keyLoads, type Balance } from './balance';
 import { createPlacement } from './createPlacement';
+import { isUp } from './members';
 import { keyMovement, movement } from './movement';
 import { presets } from './presets';
-import { isUp } from './members';
 import type { Options, Placement, Preset, Server } from './types';
 
 /** Requests that show how a policy without owners spreads load. */

@@ -3,7 +3,6 @@ import type { Problem } from '../problem';
  * The public language of key placement: which server a key lands on, in the exact dialect of a real
  * program. A preset turns a key's bytes into a hash and servers into a division of the hash space.
  */
-
 import type { Division } from './division/division';
 import type { Points } from './division/points';
 

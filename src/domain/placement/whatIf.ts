@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { Problem } from '../problem';
-import { typedServers } from './typedServers';
 import { createPlacement } from './createPlacement';
 import { nameOf } from './members';
+import { typedServers } from './typedServers';
 import type { Options, Placement, Server } from './types';
 
 /**

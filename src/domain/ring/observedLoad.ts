@@ -1,6 +1,6 @@
 import { isObject } from '../../base/json';
-import { field } from '../membership/json';
 import { parseCsv } from '../csv';
+import { field } from '../membership/json';
 import { nameOf } from '../placement/members';
 import type { Server } from '../placement/types';
 

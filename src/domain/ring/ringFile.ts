@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { isObject } from '../../base/json';
 import { messageOf } from '../../base/assert';
+import { isObject } from '../../base/json';
 import type { RingChoices } from './choices';
 import { parseChoices } from './parseChoices';
 import { RING_FIELD } from './ringFields';

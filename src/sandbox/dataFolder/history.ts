@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { OpCode } from '../../zk/engine/protocol';
-import type { LogEntry } from './logFile';
 import type { DataTree } from '../tree';
+import type { LogEntry } from './logFile';
 import type { Recording } from './recording';
 import type { AppliedChange } from './replay';
 import { DELETE_CONTAINER } from './transaction';

@@ -3,14 +3,14 @@ import type { ZPath } from '../../domain/znode/path';
 import { ActivityCounter, type Activity } from './activity';
 import { clientNames } from './clientNames';
 import { Findings } from './findings';
-import { NotableEvents, type NotableEvent } from './notableEvents';
 import type { Moment } from './moment';
+import { NotableEvents, type NotableEvent } from './notableEvents';
 import { pastChanges, type PastChanges } from './pastChanges';
 import type { Player } from './player';
 import type { RecordedTree } from './recordedTree';
 import { covers, Recording } from './recording';
-import { readTransaction } from './transaction';
 import { TimeSlicer } from './timeSlicer';
+import { readTransaction } from './transaction';
 
 /** Servers write a snapshot after so many transactions (`snapCount`): beyond, one is nearer. */
 const FAR = 100_000n;

@@ -1,7 +1,7 @@
 import { parentOf } from '../tree';
+import type { Znode } from '../znode';
 import type { LogEntry } from './logFile';
 import { ownedBy } from './owner';
-import type { Znode } from '../znode';
 import type { RecordedTree } from './recordedTree';
 import type { Change, Transaction } from './transaction';
 

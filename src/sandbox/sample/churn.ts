@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Random } from '../../base/random';
 import { ZkError } from '../../zk/errors';
 import { changeConfig, countUp, electController, passOn, useQueue } from './churn/changes';
 import { Population } from './churn/population';
-import { Random } from '../../base/random';
 import { ROLES } from './churn/roles';
 import type { NewClient, SampleClient } from './client';
 import { ELECTION, LATCH, LOCK, READ_WRITE_LOCK } from './data/coordination';

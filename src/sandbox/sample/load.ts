@@ -1,6 +1,6 @@
 import { Limiter } from '../../base/async';
-import { lineage, parsePath, ROOT, type ZPath } from '../../domain/znode/path';
 import { encodeUtf8 } from '../../domain/textCoding';
+import { lineage, parsePath, ROOT, type ZPath } from '../../domain/znode/path';
 import { ZkError } from '../../zk/errors';
 import type { SampleClient } from './client';
 import { configs } from './data/configs';

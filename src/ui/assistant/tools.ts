@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { driftOf } from '../../domain/live/drift';
-import { driftText } from '../../domain/live/driftText';
 import { DOCUMENT_VERSION, parsePlan } from '../../domain/capacity/plan/document';
 import type { PlanInput } from '../../domain/capacity/plan/inputFields';
 import { plan } from '../../domain/capacity/plan/plan';
 import { planText } from '../../domain/capacity/plan/text';
+import { driftOf } from '../../domain/live/drift';
+import { driftText } from '../../domain/live/driftText';
 import { createPlacement } from '../../domain/placement/createPlacement';
 import { nameAt } from '../../domain/placement/members';
 import { movement } from '../../domain/placement/movement';

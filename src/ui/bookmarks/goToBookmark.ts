@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import type { Bookmark } from '../../domain/bookmark';
+import { presenceOf } from '../../zk/presence';
 import type { Sessions } from '../../zk/sessions';
 import { Commands } from '../contributions';
 import type { UserInput } from '../userInput';
 import type { BookmarkStore } from './bookmarkStore';
-import { presenceOf } from '../../zk/presence';
 
 export interface BookmarkPorts {
   readonly store: BookmarkStore;

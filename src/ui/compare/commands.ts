@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { baseName } from '../../domain/znode/path';
 import type { ValueHistory } from '../../domain/values/history';
+import { baseName } from '../../domain/znode/path';
 import type { ZnodeStat } from '../../domain/znode/stat';
 import type { UndoStore } from '../../zk/edit/undo';
 import { ZkError } from '../../zk/errors';
@@ -10,16 +10,16 @@ import { ContextKeys } from '../contributions';
 import { describeError } from '../errorText';
 import { isSamePlace, placeOf, type Place } from '../place';
 import { PREVIEW_BYTES } from '../preview';
+import { readable } from '../readableValue';
 import { describeTime } from '../relativeTime';
 import { decodeRules } from '../settings';
 import type { WriteTarget } from '../target';
-import type { UserInput } from '../userInput';
 import { editedPlace, znodeUri } from '../uri';
+import type { UserInput } from '../userInput';
 import { documentOf, openDiff, shortPath, shownEarlier } from './diff';
 import { chooseEarlier, restoreValue, type Mark } from './earlier';
 import { keyOf } from './snapshots';
 import { snapshotUri } from './uri';
-import { readable } from '../readableValue';
 
 export interface CompareContext {
   readonly sessions: Sessions;

@@ -1,7 +1,7 @@
 import * as vscode from 'vscode';
+import type { Place } from '../place';
 import { plainText } from '../plainText';
 import { znodeUri } from '../uri';
-import type { Place } from '../place';
 import { parseSnapshotUri, snapshotUri } from './uri';
 
 const NAME_LENGTH = 80;

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
+import { bytes } from '../../domain/numbers';
 import { equalBytes } from '../../domain/values/bytes';
 import type { EarlierValue, ValueHistory } from '../../domain/values/history';
 import { displayName } from '../../domain/znode/displayName';
-import { bytes } from '../../domain/numbers';
 import type { ZPath } from '../../domain/znode/path';
 import type { ZnodeStat } from '../../domain/znode/stat';
 import { keptValues } from '../../zk/edit/keptValues';

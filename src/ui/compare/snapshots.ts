@@ -1,23 +1,23 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../base/disposable';
+import { decodeUtf8, encodeUtf8 } from '../../domain/textCoding';
+import { formatJson } from '../../domain/values/formatJson';
+import { formatXml } from '../../domain/values/formatXml';
 import type { ValueHistory } from '../../domain/values/history';
+import type { DecodeRule } from '../../domain/values/rules';
 import type { ZnodeStat } from '../../domain/znode/stat';
 import { ZkError } from '../../zk/errors';
 import type { Session, SessionChanges, Sessions } from '../../zk/sessions';
-import { formatJson } from '../../domain/values/formatJson';
-import { formatXml } from '../../domain/values/formatXml';
-import type { DecodeRule } from '../../domain/values/rules';
-import { decodeUtf8, encodeUtf8 } from '../../domain/textCoding';
 import { SNAPSHOT_SCHEME } from '../contributions';
 import { DocumentWatches } from '../documentWatches';
 import { describeError } from '../errorText';
+import type { Place } from '../place';
+import { readable } from '../readableValue';
 import { decodeRules } from '../settings';
 import { StandIns } from '../standIns';
 import { znodeUri } from '../uri';
-import type { Place } from '../place';
 import { parseSnapshotUri, type View } from './uri';
-import { readable } from '../readableValue';
 
 interface Snapshot {
   readonly data: Uint8Array;

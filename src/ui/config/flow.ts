@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { isProblems } from '../../domain/problem';
 import type { FileChange } from '../../domain/config/changes';
 import { type ConfigChanges, configChanges } from '../../domain/config/configChanges';
-import { noteText } from '../../domain/config/noteText';
 import type { PlanFacts } from '../../domain/config/facts';
+import { noteText } from '../../domain/config/noteText';
+import { isProblems } from '../../domain/problem';
 import type { Notice, UserInput } from '../userInput';
 import { doneText, missedItem, nothingText, targetNotes, writeItem } from './flowText';
 import { choose, type ConfigChoices, pathIn } from './questions';

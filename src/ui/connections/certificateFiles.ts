@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { readFile, stat } from 'node:fs/promises';
+import * as l10n from '@vscode/l10n';
 import { locateFile, problemOfFilePath, type Folders } from '../../domain/connectionFiles';
 import { locateTls } from '../../domain/connectionTls';
 import type { Link } from '../secrets';

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import type { ConnectionProfile } from '../../domain/connection';
 import { connectionOf } from '../place';
+import { describeState } from '../stateText';
 import type { PickItem, UserInput } from '../userInput';
 import type { ConnectionStore } from './connectionStore';
 import type { OpenSessions } from './connector';
-import { describeState } from '../stateText';
 
 export interface ChooserPorts {
   readonly store: Pick<ConnectionStore, 'profiles' | 'find'>;

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { basename } from 'node:path';
+import * as l10n from '@vscode/l10n';
 import { hasLogin, type ConnectionProfile } from '../../domain/connection';
 import type { ClientOptions } from '../../zk/client';
 import type { Link, Secret } from '../secrets';

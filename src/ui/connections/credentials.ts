@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { gatewayOf, podsOf } from '../../domain/addressMap';
-import { formatHost, isLoopback, parseConnectString, mapped } from '../../zk/connectString';
 import type { ConnectionProfile } from '../../domain/connection';
+import { formatHost, isLoopback, parseConnectString, mapped } from '../../zk/connectString';
 import type { Link } from '../secrets';
 import type { UserInput } from '../userInput';
 import { problemOfPassphrase } from './keyMaterial';

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { idFromName, type ConnectionProfile } from '../../domain/connection';
 import { Commands } from '../contributions';
+import type { SecretPorts } from './askForSecret';
+import { located } from './certificateFiles';
 import type { ConnectionStore } from './connectionStore';
 import type { Connector } from './connector';
-import { located } from './certificateFiles';
-import type { SecretPorts } from './askForSecret';
-import type { WizardResult } from './wizard';
 import type { WayOut } from './waysOut';
+import type { WizardResult } from './wizard';
 import type { WizardPorts, WizardStart } from './wizardDraft';
 
 export interface EditorPorts extends SecretPorts, WizardPorts {

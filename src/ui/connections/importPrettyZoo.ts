@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { readFile } from 'node:fs/promises';
+import * as l10n from '@vscode/l10n';
 import { idFromName } from '../../domain/connection';
 import { parseEntry } from '../../domain/connectionEntry';
 import { formatCount } from '../../domain/numbers';

@@ -2,12 +2,12 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { Coalescer } from '../../base/async';
 import { DisposableStore, type Disposable } from '../../base/disposable';
-import type { ConnectionStore } from './connectionStore';
-import type { OpenSessions } from './connector';
 import { Commands } from '../contributions';
 import { plainText } from '../plainText';
 import { describeState, summarize, type OpenConnection } from '../stateText';
 import { nameOfTarget } from '../target';
+import type { ConnectionStore } from './connectionStore';
+import type { OpenSessions } from './connector';
 
 /** How long a burst of changes is collected before the item is drawn, in milliseconds. */
 const DELAY_MS = 100;

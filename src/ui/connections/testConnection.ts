@@ -1,8 +1,8 @@
+import { ROOT } from '../../domain/znode/path';
 import type { ClientOptions, ZkClient } from '../../zk/client';
 import { parseConnectString } from '../../zk/connectString';
-import { ROOT } from '../../domain/znode/path';
-import { firstOutcome, refusedBy, type FirstOutcome } from './firstOutcome';
 import { presenceOf } from '../../zk/presence';
+import { firstOutcome, refusedBy, type FirstOutcome } from './firstOutcome';
 
 export type TestOutcome =
   | FirstOutcome

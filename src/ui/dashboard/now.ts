@@ -1,5 +1,4 @@
 import * as l10n from '@vscode/l10n';
-import { short } from '../../domain/numbers';
 import {
   type EnsembleSample,
   leaderOf,
@@ -9,6 +8,7 @@ import {
   sampleOf,
 } from '../../domain/metrics/ensembleSample';
 import { quorumOf } from '../../domain/metrics/quorum';
+import { short } from '../../domain/numbers';
 import { displayName } from '../../domain/znode/displayName';
 import type { DashboardNow, DashboardServer } from '../../protocol/dashboard';
 import { describeNoQuorum, describeQuorum } from '../quorumText';

@@ -5,13 +5,13 @@ import { isMasked, permits, whoAmI, type Identity } from '../../zk/edit/permissi
 import { modeOf, recordWrite } from '../../zk/edit/undo';
 import { ZkError } from '../../zk/errors';
 import { describeWriteError } from '../errorText';
+import type { Subject } from '../subjects';
 import { askingFor, nameOfTarget } from '../target';
 import { Cancelled } from '../userInput';
-import { editEntries } from './aclEdit';
 import { changeBelow } from './aclBelow';
 import { describeLosses, type AclChange, type AclPorts } from './aclChange';
+import { editEntries } from './aclEdit';
 import { explainRefusal } from './noAuth';
-import type { Subject } from '../subjects';
 
 /** Shows the ACL of a znode and lets the user change it, for the znode or for all below it. */
 export async function showAcl(subject: Subject, ports: AclPorts): Promise<void> {

@@ -1,18 +1,18 @@
 import * as l10n from '@vscode/l10n';
+import { formatCount } from '../../domain/numbers';
 import { OPEN_ACL } from '../../domain/znode/acl';
 import { formatAcl } from '../../domain/znode/aclText';
 import { displayName } from '../../domain/znode/displayName';
-import { formatCount } from '../../domain/numbers';
 import { surveyAcls, type AclSurvey } from '../../zk/edit/aclTree';
 import { applyChanges, type ApplyOutcome } from '../../zk/edit/changeSet';
 import { Pacer } from '../../zk/edit/pacer';
 import type { Stop } from '../../zk/edit/stop';
 import { ZkError } from '../../zk/errors';
+import { describeStop as describeAnyStop, progressOf } from '../changeText';
 import { describeWriteError } from '../errorText';
+import { nameOfTarget } from '../target';
 import { Cancelled } from '../userInput';
 import { describeLosses, type AclChange, type AclPorts } from './aclChange';
-import { describeStop as describeAnyStop, progressOf } from '../changeText';
-import { nameOfTarget } from '../target';
 
 const MOST_PATHS = 5;
 

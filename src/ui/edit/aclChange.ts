@@ -4,8 +4,8 @@ import type { ZnodeStat } from '../../domain/znode/stat';
 import { lossesBy } from '../../zk/edit/lockout';
 import type { Identity } from '../../zk/edit/permission';
 import type { UndoStore } from '../../zk/edit/undo';
-import type { UserInput } from '../userInput';
 import type { Subject } from '../subjects';
+import type { UserInput } from '../userInput';
 import type { Work } from '../work';
 
 export interface AclPorts {

@@ -11,6 +11,7 @@ import type { Session, Sessions } from '../../zk/sessions';
 import { progressOf, whyNoUndo } from '../changeText';
 import { Commands } from '../contributions';
 import { namePaths } from '../place';
+import type { Subject } from '../subjects';
 import { askingFor, nameOfTarget, requireWritable, type WriteTarget } from '../target';
 import { Cancelled } from '../userInput';
 import {
@@ -31,7 +32,6 @@ import {
 } from './copyText';
 import type { DeletePorts } from './delete';
 import { describeSurvey } from './deleteText';
-import type { Subject } from '../subjects';
 import { confirmPlace } from './undoPlace';
 
 export interface CopyPorts extends DeletePorts {

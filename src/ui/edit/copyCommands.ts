@@ -5,10 +5,10 @@ import { registerCommand } from '../commands';
 import { Commands } from '../contributions';
 import { describeTime } from '../relativeTime';
 import type { Subjects } from '../subjects';
+import { notifiedWork } from '../work';
 import { compareKept } from './compareKept';
 import type { CopyPorts } from './copy';
 import type { CopyCommand } from './copyQuestions';
-import { notifiedWork } from '../work';
 
 export interface CopyFeature extends Omit<CopyPorts, 'sessions' | 'work'> {
   readonly sessions: Sessions;

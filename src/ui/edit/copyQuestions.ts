@@ -10,11 +10,11 @@ import {
 import { problemOfAddress } from '../../zk/edit/copyAddress';
 import type { CopyPlan } from '../../zk/edit/copyPlan';
 import type { Session, Sessions } from '../../zk/sessions';
+import { countZnodes } from '../changeText';
 import { namePaths } from '../place';
 import { nameOfTarget, type WriteTarget } from '../target';
 import { Cancelled, type UserInput } from '../userInput';
 import { describeAddressProblem } from './copyText';
-import { countZnodes } from '../changeText';
 import { problemOfName } from './pathProblemText';
 
 /** `rename` and `duplicate` stay below the same parent. */

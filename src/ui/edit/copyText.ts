@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { assertNever } from '../../base/assert';
-import { displayName } from '../../domain/znode/displayName';
 import { formatCount } from '../../domain/numbers';
+import { displayName } from '../../domain/znode/displayName';
 import type { AddressProblem } from '../../zk/edit/copyAddress';
 import type { CopyObstacle, CopyPlan } from '../../zk/edit/copyPlan';
 import type { CopyOutcome } from '../../zk/edit/copyTree';
-import type { CopyCommand } from './copyQuestions';
 import { countZnodes, describeStop } from '../changeText';
+import type { CopyCommand } from './copyQuestions';
 import { describeSize } from './deleteText';
 
 export function describeAddressProblem(problem: AddressProblem): string {

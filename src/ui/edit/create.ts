@@ -1,8 +1,10 @@
 import * as l10n from '@vscode/l10n';
+import { bytes } from '../../domain/numbers';
 import { OPEN_ACL } from '../../domain/znode/acl';
 import { displayName } from '../../domain/znode/displayName';
 import { isEphemeral } from '../../domain/znode/stat';
-import { bytes } from '../../domain/numbers';
+import { presenceOf, statOf } from '../../zk/presence';
+import type { Subject } from '../subjects';
 import { askingFor, nameOfTarget, requireWritable } from '../target';
 import { Cancelled, runSteps, stepsOf } from '../userInput';
 import {
@@ -15,8 +17,6 @@ import {
 } from './createDraft';
 import { askAcl, askAclText, askData, askMode, askName, askTtl, askTyped } from './createQuestions';
 import { createZnode } from './createZnode';
-import type { Subject } from '../subjects';
-import { presenceOf, statOf } from '../../zk/presence';
 
 /** Asks for a child of a znode and creates it. Throws `Cancelled` when the user leaves. */
 export async function createChild(parent: Subject, ports: CreatePorts): Promise<void> {

@@ -4,8 +4,8 @@ import { displayName } from '../../domain/znode/displayName';
 import { childPath, type ZPath } from '../../domain/znode/path';
 import type { CreateMode } from '../../zk/client';
 import type { MadeModes, UndoStore } from '../../zk/edit/undo';
-import { type Question, questionIn, type StepTable, type UserInput } from '../userInput';
 import type { Subject } from '../subjects';
+import { type Question, questionIn, type StepTable, type UserInput } from '../userInput';
 
 /** Where the data of a new znode can come from, besides what is typed. */
 export interface DataSources {

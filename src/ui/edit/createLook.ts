@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { isEphemeral } from '../../domain/znode/stat';
 import { displayName } from '../../domain/znode/displayName';
 import { isWithin, lineage, ROOT } from '../../domain/znode/path';
+import { isEphemeral } from '../../domain/znode/stat';
 import { presenceOf, statOf } from '../../zk/presence';
 import { pathOf, type Creation, type ParentState } from './createDraft';
 

@@ -1,12 +1,13 @@
 import * as l10n from '@vscode/l10n';
+import { messageOf } from '../../base/assert';
+import { bytes } from '../../domain/numbers';
+import { parseWhole, TTL } from '../../domain/quantity';
 import { CREATOR_ACL, OPEN_ACL } from '../../domain/znode/acl';
 import { parseAcl } from '../../domain/znode/aclText';
-import { parseWhole, TTL } from '../../domain/quantity';
 import { displayName } from '../../domain/znode/displayName';
-import { bytes } from '../../domain/numbers';
+import type { CreateMode } from '../../zk/client';
 import { isAuthenticated } from '../../zk/edit/lockout';
 import { isMasked, whoAmI } from '../../zk/edit/permission';
-import { messageOf } from '../../base/assert';
 import { Cancelled, type PickItem } from '../userInput';
 import { describeAclProblem } from './aclProblemText';
 import {
@@ -18,7 +19,6 @@ import {
 } from './createDraft';
 import { lookAround } from './createLook';
 import { problemOfName } from './pathProblemText';
-import type { CreateMode } from '../../zk/client';
 
 /** The server's `jute.maxbuffer` unless it is set otherwise, less what a request has besides data. */
 export const MAX_DATA_BYTES = 1_048_575 - 4_096;

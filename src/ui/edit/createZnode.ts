@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { parseWhole, TTL } from '../../domain/quantity';
-import { displayName } from '../../domain/znode/displayName';
 import { PERMISSIONS } from '../../domain/znode/acl';
+import { displayName } from '../../domain/znode/displayName';
 import { parentPath, type ZPath } from '../../domain/znode/path';
 import type { TransactionStep } from '../../zk/client';
 import { recordWrite, type LeftZnode, type LostMode } from '../../zk/edit/undo';

@@ -1,18 +1,19 @@
 import * as l10n from '@vscode/l10n';
-import { displayName } from '../../domain/znode/displayName';
 import { formatCount } from '../../domain/numbers';
+import { displayName } from '../../domain/znode/displayName';
 import { baseName, isWithin, ROOT, SYSTEM, type ZPath } from '../../domain/znode/path';
 import { deleteTree, type DeleteOutcome } from '../../zk/edit/deleteTree';
 import { Pacer } from '../../zk/edit/pacer';
 import { survey, type Survey } from '../../zk/edit/survey';
 import { sizeInStore, type MadeModes, type UndoStore, type UndoWriter } from '../../zk/edit/undo';
 import type { Session, Sessions } from '../../zk/sessions';
-import { Commands } from '../contributions';
 import { countZnodes, progressOf, whyNoUndo } from '../changeText';
-import { namePaths, type DescribeCarried, type Place } from '../place';
+import { Commands } from '../contributions';
 import { excerptOf } from '../excerpt';
+import { namePaths, type DescribeCarried, type Place } from '../place';
 import { askingFor, nameOfTarget, requireWritable, type WriteTarget } from '../target';
 import { Cancelled, type UserInput } from '../userInput';
+import type { Work } from '../work';
 import {
   countLosses,
   describeOutcome,
@@ -20,7 +21,6 @@ import {
   previewDelete,
   previewLosses,
 } from './deleteText';
-import type { Work } from '../work';
 
 export interface DeletePorts {
   readonly sessions: Pick<Sessions, 'get'>;

@@ -4,10 +4,10 @@ import { registerCommand } from '../commands';
 import { Commands } from '../contributions';
 import { describeTime } from '../relativeTime';
 import type { Subjects } from '../subjects';
+import { notifiedWork } from '../work';
 import { compareKept } from './compareKept';
 import type { DeletePorts } from './delete';
 import type { UndoPorts } from './undo';
-import { notifiedWork } from '../work';
 
 export interface DeleteFeature extends Omit<DeletePorts, 'work'>, Pick<UndoPorts, 'follow'> {
   readonly subjects: Subjects;

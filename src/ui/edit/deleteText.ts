@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { assertNever } from '../../base/assert';
-import { displayName } from '../../domain/znode/displayName';
 import { bytes, formatCount } from '../../domain/numbers';
+import { displayName } from '../../domain/znode/displayName';
 import type { ZPath } from '../../domain/znode/path';
 import type { DeleteOutcome } from '../../zk/edit/deleteTree';
 import type { Obstacle, Survey, SurveyCounts } from '../../zk/edit/survey';

@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import { bytes, formatCount } from '../../domain/numbers';
+import { parseWhole, QUOTA } from '../../domain/quantity';
 import { displayName } from '../../domain/znode/displayName';
 import { lineage } from '../../domain/znode/path';
 import type { Quota, QuotaLimits } from '../../zk/client';
 import { ZkError } from '../../zk/errors';
 import { describeWriteError } from '../errorText';
+import type { Subject } from '../subjects';
 import { askingFor, nameOfTarget } from '../target';
 import { Cancelled, WentBack, type PickItem, type UserInput } from '../userInput';
-import { parseWhole, QUOTA } from '../../domain/quantity';
-import type { Subject } from '../subjects';
 
 export interface QuotaPorts {
   readonly ui: UserInput;

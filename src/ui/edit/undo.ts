@@ -1,20 +1,20 @@
 import * as l10n from '@vscode/l10n';
+import { bytes } from '../../domain/numbers';
 import { displayName } from '../../domain/znode/displayName';
 import type { ZPath } from '../../domain/znode/path';
-import { bytes } from '../../domain/numbers';
-import { Pacer } from '../../zk/edit/pacer';
 import { applyChanges, type ApplyOutcome, type Refusal } from '../../zk/edit/changeSet';
+import { Pacer } from '../../zk/edit/pacer';
 import { planRestore, type RestorePlan } from '../../zk/edit/restorePlan';
 import type { LostZnode, MadeModes, UndoRecord, UndoStore } from '../../zk/edit/undo';
 import type { Session, Sessions } from '../../zk/sessions';
-import { Commands } from '../contributions';
-import { askingFor, nameOfTarget, requireWritable, type WriteTarget } from '../target';
-import { excerptOf } from '../excerpt';
-import { Cancelled, type PickItem, type UserInput } from '../userInput';
 import { countZnodes, describeRefusals, progressOf } from '../changeText';
-import { describeChange, describeRestore, previewRestore } from './undoText';
-import { confirmPlace, describePlace, isElsewhere } from './undoPlace';
+import { Commands } from '../contributions';
+import { excerptOf } from '../excerpt';
+import { askingFor, nameOfTarget, requireWritable, type WriteTarget } from '../target';
+import { Cancelled, type PickItem, type UserInput } from '../userInput';
 import type { Work } from '../work';
+import { confirmPlace, describePlace, isElsewhere } from './undoPlace';
+import { describeChange, describeRestore, previewRestore } from './undoText';
 
 export interface UndoPorts {
   readonly sessions: Pick<Sessions, 'get'>;

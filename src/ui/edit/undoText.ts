@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { assertNever } from '../../base/assert';
-import { displayName } from '../../domain/znode/displayName';
 import { formatCount } from '../../domain/numbers';
+import { displayName } from '../../domain/znode/displayName';
 import type { ApplyOutcome } from '../../zk/edit/changeSet';
 import type { RestorePlan } from '../../zk/edit/restorePlan';
 import type { Change } from '../../zk/edit/undo';

@@ -1,20 +1,20 @@
+import { readFile, stat } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../base/disposable';
 import type { Logger } from '../../base/logger';
+import { bytes } from '../../domain/numbers';
 import { displayName } from '../../domain/znode/displayName';
 import type { ZPath } from '../../domain/znode/path';
 import { whoAmI } from '../../zk/edit/permission';
 import type { MadeModes, UndoStore } from '../../zk/edit/undo';
 import { registerCommand } from '../commands';
 import { Commands } from '../contributions';
-import type { UserInput } from '../userInput';
+import { isStandIn } from '../standIns';
 import type { Subject, Subjects } from '../subjects';
 import { znodeUri } from '../uri';
+import type { UserInput } from '../userInput';
 import { notifiedWork } from '../work';
-import { readFile, stat } from 'node:fs/promises';
-import { bytes } from '../../domain/numbers';
-import { isStandIn } from '../standIns';
 import type { DataSources } from './createDraft';
 
 export interface ZnodeCommandsFeature {

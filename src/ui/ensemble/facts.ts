@@ -3,8 +3,8 @@ import type { Share } from '../../domain/metrics/balance';
 import { type MemberSample, sampleOf } from '../../domain/metrics/ensembleSample';
 import type { ServerSample } from '../../domain/metrics/sample';
 import type { Break, ServerWindow } from '../../domain/metrics/serverWindow';
-import { formatZxid } from '../../domain/znode/format';
 import { bytes, formatCount, longTime, short } from '../../domain/numbers';
+import { formatZxid } from '../../domain/znode/format';
 import { describeFactor, describeLatency, milliseconds } from './text';
 
 export interface Fact {

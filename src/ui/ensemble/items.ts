@@ -9,9 +9,9 @@ import {
 } from '../../domain/metrics/ensembleSample';
 import { awayFrom, unreachableSince } from '../../domain/metrics/history';
 import { quorumOf } from '../../domain/metrics/quorum';
+import { formatCount } from '../../domain/numbers';
 import { displayName } from '../../domain/znode/displayName';
 import { formatSessionId } from '../../domain/znode/format';
-import { formatCount } from '../../domain/numbers';
 import type { Reading } from '../../zk/ensemble/sampler';
 import { Commands } from '../contributions';
 import { describeQuorum } from '../quorumText';

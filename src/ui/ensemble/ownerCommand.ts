@@ -1,19 +1,19 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { isWhole } from '../../domain/metrics/ensembleSample';
-import { formatSessionId } from '../../domain/znode/format';
 import { formatCount } from '../../domain/numbers';
+import { formatSessionId } from '../../domain/znode/format';
 import type { ZPath } from '../../domain/znode/path';
 import { isEphemeral } from '../../domain/znode/stat';
 import { findOwner, type Owner } from '../../zk/ensemble/owner';
 import type { Session } from '../../zk/sessions';
 import { Commands } from '../contributions';
 import type { Subject } from '../subjects';
-import type { PickItem } from '../userInput';
 import { znodeUri } from '../uri';
+import type { PickItem } from '../userInput';
 import { withoutChroot } from './chroot';
-import { byName } from './sessionRows';
 import type { EnsembleFeature } from './registerEnsemble';
+import { byName } from './sessionRows';
 
 const TIMEOUT_MS = 5_000;
 const MOST_PATHS = 200;

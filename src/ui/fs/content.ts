@@ -1,7 +1,7 @@
 import { decodeValue, type Coding, type DecodedValue } from '../../domain/values/decode';
 import type { DecodeRule } from '../../domain/values/rules';
-import { cutUtf8 } from '../../domain/znode/text';
 import { hexListing } from '../../domain/znode/hex';
+import { cutUtf8 } from '../../domain/znode/text';
 import { zlibCodecs } from '../../zk/zlibCodecs';
 
 /** What the editor shows of a znode's data, and in which way it differs from the data itself. */

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { displayName } from '../../domain/znode/displayName';
 import type { EncodeProblem } from '../../domain/values/encode';
+import { displayName } from '../../domain/znode/displayName';
 
 /** Why a text can't become the value of its znode. */
 export function describeEncodeProblem(problem: EncodeProblem): string {

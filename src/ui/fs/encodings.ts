@@ -1,7 +1,7 @@
 import { decodeValue } from '../../domain/values/decode';
+import { zlibCodecs } from '../../zk/zlibCodecs';
 import { excerptOf } from '../excerpt';
 import type { PickItem } from '../userInput';
-import { zlibCodecs } from '../../zk/zlibCodecs';
 
 /** What texts that are no UTF-8 are written in, the most common first. */
 const CHARSETS = [

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
+import { bytes } from '../../domain/numbers';
 import type { DecodeProblem } from '../../domain/values/decode';
 import { MAX_UNPACKED_BYTES } from '../../domain/values/layers';
-import { bytes } from '../../domain/numbers';
 import type { EditorContent } from './content';
 
 /** Languages whose id is not their name. */

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { saveChanges, type SaveChange } from '../../domain/znode/saveChanges';
 import { parentPath, ROOT, type ZPath } from '../../domain/znode/path';
+import { saveChanges, type SaveChange } from '../../domain/znode/saveChanges';
 import type { Memento } from '../memento';
 import type { UserInput } from '../userInput';
 

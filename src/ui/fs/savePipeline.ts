@@ -6,8 +6,8 @@ import type { Logger } from '../../base/logger';
 import { Commands, SCHEME } from '../contributions';
 import { baseOf, type Bases } from './bases';
 import { documentOf, onDidEnd } from './documents';
-import { saveZnode, type Address, type SavePorts } from './save';
 import { RecentTexts, type OnSave } from './recentTexts';
+import { saveZnode, type Address, type SavePorts } from './save';
 import type { SaveActions } from './saveActions';
 
 const LINE_FEED = 10;

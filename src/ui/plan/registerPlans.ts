@@ -5,11 +5,11 @@ import type { SamplersLoader } from '../../zk/ensemble/samplersLoader';
 import type { Sessions } from '../../zk/sessions';
 import { registerCommand } from '../commands';
 import { PLAN_EDITOR, PlanCommands } from '../contributions';
+import { isPlanUri, planUriOf } from '../planUri';
 import type { UserInput } from '../userInput';
 import { Comparisons } from './live/comparisons';
 import { registerLivePlans } from './live/registerLivePlans';
 import type { LocalFeature } from './local/run';
-import { isPlanUri, planUriOf } from '../planUri';
 
 export interface PlanFeature extends Pick<LocalFeature, 'store'> {
   readonly sessions: Sessions;

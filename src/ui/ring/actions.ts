@@ -9,12 +9,12 @@ import { RING_FILE_ENDING, withFiles, writeRingFile } from '../../domain/ring/ri
 import { encodeUtf8 } from '../../domain/textCoding';
 import { reportError } from '../commands';
 import { plainText } from '../plainText';
+import { withOnly } from './choices';
 import type { RingAction, RingController } from './controller';
 import { movesText, pausing, placementText, type ExportFormat } from './exports';
 import type { RingFolder } from './folder';
-import { keyAccess } from './keySource';
-import { withOnly } from './choices';
 import { identifyRing } from './identifyRing';
+import { keyAccess } from './keySource';
 import { chooseLoad, type LoadPorts } from './loadQuestions';
 import type { RingQuestions } from './questions';
 

@@ -2,10 +2,12 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Logger } from '../../base/logger';
 import type { RingChoices } from '../../domain/ring/choices';
+import { decodeUtf8 } from '../../domain/textCoding';
 import type { ZPath } from '../../domain/znode/path';
 import type { FromRingPage } from '../../protocol/ring';
 import type { Sessions } from '../../zk/sessions';
 import { chooseSession } from '../chooseSession';
+import { isStandIn } from '../standIns';
 import type { UserInput } from '../userInput';
 import { showTab } from '../webviewPage';
 import { RingActions } from './actions';
@@ -17,8 +19,6 @@ import { type RingFolder, readBounded } from './folder';
 import type { OpenRings } from './openRings';
 import { RingQuestions, type QuestionPorts, type RingTexts } from './questions';
 import { ZnodeFeed } from './znodeFeed';
-import { decodeUtf8 } from '../../domain/textCoding';
-import { isStandIn } from '../standIns';
 
 export interface RingHostPorts {
   readonly sessions: Sessions;

@@ -1,7 +1,7 @@
 import { KINDS } from '../../domain/membership/kinds';
 import { withIdsOf } from '../../domain/placement/members';
-import { parseChoice, parseWhatIf } from '../../domain/ring/parseChoices';
 import type { RingChoices } from '../../domain/ring/choices';
+import { parseChoice, parseWhatIf } from '../../domain/ring/parseChoices';
 import { MAX_REPLICAS } from '../../domain/ring/ringFields';
 import type { FromRingPage } from '../../protocol/ring';
 

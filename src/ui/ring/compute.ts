@@ -1,5 +1,4 @@
 import { sum } from '../../domain/math/arithmetic';
-import { isProblems, type Problem } from '../../domain/problem';
 import type { Member } from '../../domain/membership/member';
 import { fairShares, keyLoads, zipf } from '../../domain/placement/balance';
 import { createPlacement } from '../../domain/placement/createPlacement';
@@ -12,6 +11,7 @@ import { sameServers } from '../../domain/placement/sameServers';
 import type { Options, Placement, Server } from '../../domain/placement/types';
 import { tryWhatIf, type WhatIf } from '../../domain/placement/whatIf';
 import type { PoolRing } from '../../domain/pools/pool';
+import { isProblems, type Problem } from '../../domain/problem';
 import type { RingRates } from '../../domain/ring/choices';
 import { loadOf } from '../../domain/ring/observedLoad';
 import { utilisation } from '../../domain/ring/utilisation';

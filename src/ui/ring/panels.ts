@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { NOTHING_TRIED } from '../../domain/placement/whatIf';
-import { parseChoices } from '../../domain/ring/parseChoices';
 import type { RingChoices, RingMembers } from '../../domain/ring/choices';
+import { parseChoices } from '../../domain/ring/parseChoices';
 import { baseName, type ZPath } from '../../domain/znode/path';
 import { RING_VIEW } from '../contributions';
 import { plainText } from '../plainText';

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import type { RingKeySource, RingMembers } from '../../domain/ring/choices';
-import { MAX_LISTED_KEYS } from '../../domain/ring/ringFields';
 import { nameOf } from '../../domain/placement/members';
-import type { Server } from '../../domain/placement/types';
-import { parseServerList } from '../../domain/ring/parseChoices';
 import { typedServers } from '../../domain/placement/typedServers';
+import type { Server } from '../../domain/placement/types';
+import type { RingKeySource, RingMembers } from '../../domain/ring/choices';
+import { parseServerList } from '../../domain/ring/parseChoices';
+import { MAX_LISTED_KEYS } from '../../domain/ring/ringFields';
 import { parsePath } from '../../domain/znode/path';
 import type { Session } from '../../zk/sessions';
 import type { UserInput } from '../userInput';

@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import { formatCount } from '../../domain/numbers';
 import { displayName } from '../../domain/znode/displayName';
 import { formatSessionId, formatZxid } from '../../domain/znode/format';
-import { BURST_MS, type NotableEvent } from '../../sandbox/dataFolder/notableEvents';
 import { parseMoment, type Moment } from '../../sandbox/dataFolder/moment';
+import { BURST_MS, type NotableEvent } from '../../sandbox/dataFolder/notableEvents';
 import type { PickItem, UserInput } from '../userInput';
 
 type MomentPosition = Moment['at'];

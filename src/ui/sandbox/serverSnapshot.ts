@@ -1,7 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import * as l10n from '@vscode/l10n';
 import { bytes } from '../../domain/numbers';
 import { saveSnapshot } from '../../zk/adminSnapshot';
 import { formatHost } from '../../zk/connectString';

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import type { Reach } from '../../zk/sessions';
 import { ADMIN_COMMANDS, readAdminCommand } from '../../zk/adminServer';
 import { formatHost, type HostPort } from '../../zk/connectString';
 import { FOUR_LETTER_WORDS, sendFourLetterWord } from '../../zk/fourLetterWords';
 import { ServerCommandError } from '../../zk/serverCommandError';
+import type { Reach } from '../../zk/sessions';
 import { PREFIX, Settings } from '../contributions';
 import type { PickItem } from '../userInput';
 

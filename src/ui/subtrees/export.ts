@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { existsSync } from 'node:fs';
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { formatCount } from '../../domain/numbers';
 import { displayName } from '../../domain/znode/displayName';

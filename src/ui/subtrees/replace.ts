@@ -11,13 +11,13 @@ import { mapped } from '../../zk/edit/copyAddress';
 import { Pacer } from '../../zk/edit/pacer';
 import { collect, type Difference } from '../../zk/tree/difference';
 import { findZnodes, type ZnodeMatches } from '../../zk/tree/findZnodes';
+import { withCalmReader } from '../../zk/tree/followers';
 import { zlibCodecs } from '../../zk/zlibCodecs';
 import { countZnodes } from '../changeText';
 import { decodeRules } from '../settings';
 import { sessionNow, type Subject } from '../subjects';
 import type { ChangesPorts } from './changesView';
 import { LIMIT, type Comparison } from './comparison';
-import { withCalmReader } from '../../zk/tree/followers';
 
 const NO_DATA = new Uint8Array(0);
 

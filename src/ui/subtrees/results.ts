@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../base/disposable';
-import type { TextMatch } from '../../domain/search';
 import { formatCount } from '../../domain/numbers';
+import type { TextMatch } from '../../domain/search';
 import { displayName } from '../../domain/znode/displayName';
 import type { ZnodeMatches } from '../../zk/tree/findZnodes';
 import { clickedRow } from '../clickedRow';

@@ -8,6 +8,7 @@ import { baseName, ROOT, type ZPath } from '../../domain/znode/path';
 import type { FromSizesPage, SizeNode, ToSizesPage } from '../../protocol/sizes';
 import type { ZkReader } from '../../zk/client';
 import { Pacer } from '../../zk/edit/pacer';
+import { withCalmReader } from '../../zk/tree/followers';
 import { measure, type MeasuredSubtree, type SizeRisk } from '../../zk/tree/measure';
 import { readTree, type FoundZnode } from '../../zk/tree/readTree';
 import { countZnodes } from '../changeText';
@@ -18,7 +19,6 @@ import { sessionNow, type Subject, type SubjectPorts } from '../subjects';
 import { nameOfTarget } from '../target';
 import { znodeUri } from '../uri';
 import { showTab } from '../webviewPage';
-import { withCalmReader } from '../../zk/tree/followers';
 
 export interface SizesPorts extends Pick<SubjectPorts, 'sessions' | 'targetOf'> {
   readonly extensionUri: vscode.Uri;

@@ -1,9 +1,9 @@
-import type { Disposable } from '../../base/disposable';
 import { within } from '../../base/async';
+import type { Disposable } from '../../base/disposable';
 import { compileFilter } from '../../domain/znode/filter';
-import { recognizeRecipe, type Recipe } from '../../domain/znode/recognizeRecipe';
 import { sortNames } from '../../domain/znode/names';
 import { baseName, childPath, type ZPath } from '../../domain/znode/path';
+import { recognizeRecipe, type Recipe } from '../../domain/znode/recognizeRecipe';
 import type { ZnodeStat } from '../../domain/znode/stat';
 import type { ZnodeModel } from '../../zk/znodeModel';
 /** How long a page waits for the stats of its rows before names alone are shown. */

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { contextValue } from '../../domain/contextValue';
-import { displayName } from '../../domain/znode/displayName';
 import { formatCount } from '../../domain/numbers';
+import { displayName } from '../../domain/znode/displayName';
 import { chrootOf } from '../../zk/connectString';
 import { ZkError } from '../../zk/errors';
 import type { Session } from '../../zk/sessions';

@@ -10,8 +10,8 @@ import { Branch } from './branch';
 import type { BranchState } from './branchState';
 import { connectionTooltip, renderConnection, renderFolder } from './connectionItem';
 import { KnownNodes } from './knownNodes';
-import { failureNode, renderMessage, renderMore } from './noteItems';
 import { idOf, type BranchNode, type TreeNode, type ZnodeNode } from './nodes';
+import { failureNode, renderMessage, renderMore } from './noteItems';
 import type { UnfoldedRows } from './unfoldedRows';
 import { renderZnode, znodeTooltip } from './znodeItem';
 

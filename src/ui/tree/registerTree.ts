@@ -1,5 +1,11 @@
+import * as l10n from '@vscode/l10n';
 import { DisposableStore, type Disposable } from '../../base/disposable';
 import type { Logger } from '../../base/logger';
+import { formatStat } from '../../domain/znode/format';
+import { Answers } from '../answers';
+import { registerCommand } from '../commands';
+import { Commands } from '../contributions';
+import type { Memento } from '../memento';
 import type { Place } from '../place';
 import { Subjects } from '../subjects';
 import type { WriteTarget } from '../target';
@@ -10,12 +16,6 @@ import { ChangeDecorations } from './decorations';
 import { ClustersProvider, type RowSources } from './provider';
 import { UnfoldedRows } from './unfoldedRows';
 import { ClustersView } from './view';
-import * as l10n from '@vscode/l10n';
-import { formatStat } from '../../domain/znode/format';
-import { Answers } from '../answers';
-import { registerCommand } from '../commands';
-import { Commands } from '../contributions';
-import type { Memento } from '../memento';
 
 export interface TreeFeature extends RowSources {
   readonly targetOf: (connectionId: string) => WriteTarget | undefined;

@@ -1,18 +1,18 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { contextValue } from '../../domain/contextValue';
+import { bytes, formatCount } from '../../domain/numbers';
 import { readableName, shorten, displayName } from '../../domain/znode/displayName';
 import { formatSessionId } from '../../domain/znode/format';
-import { bytes, formatCount } from '../../domain/numbers';
-import type { Recipe } from '../../domain/znode/recognizeRecipe';
 import { sequenceOf } from '../../domain/znode/names';
 import { baseName, isWithin, SYSTEM, type ZPath } from '../../domain/znode/path';
+import type { Recipe } from '../../domain/znode/recognizeRecipe';
 import { isEphemeral, type ZnodeStat } from '../../domain/znode/stat';
+import { describeTime } from '../relativeTime';
 import { znodeUri } from '../uri';
 import { znodeTab } from '../znodeTab';
 import { describeBranch, type BranchState } from './branchState';
 import { idOf, profileOf, type ZnodeNode } from './nodes';
-import { describeTime } from '../relativeTime';
 
 const LABEL_LENGTH = 200;
 

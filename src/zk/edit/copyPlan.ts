@@ -3,11 +3,11 @@ import { isEphemeral } from '../../domain/znode/stat';
 import type { ZkReader } from '../client';
 import { isSameData } from '../engine/nullData';
 import { ZkError } from '../errors';
+import { presenceOf } from '../presence';
 import { mapped } from './copyAddress';
 import type { Pacer } from './pacer';
 import { REQUEST_BYTES } from './requestSize';
 import { survey, type Survey, type SurveyCounts } from './survey';
-import { presenceOf } from '../presence';
 
 export interface CopyRequest {
   readonly kind: 'copy' | 'move';

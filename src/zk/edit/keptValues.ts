@@ -1,5 +1,5 @@
-import { isWithin, type ZPath } from '../../domain/znode/path';
 import type { EarlierValue } from '../../domain/values/history';
+import { isWithin, type ZPath } from '../../domain/znode/path';
 import { INTENDED, type LeftZnode, type UndoStore } from './undo';
 
 /** What the undo store still knows of the values of one znode. */

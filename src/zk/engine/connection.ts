@@ -1,4 +1,6 @@
 import type { Socket } from 'node:net';
+import type { Readable } from 'node:stream';
+import * as l10n from '@vscode/l10n';
 import { asError, codeOf, messageOf } from '../../base/assert';
 import { ZkError } from '../errors';
 import { Fifo } from './fifo';
@@ -10,8 +12,6 @@ import { JuteReader } from './juteReader';
 import { JuteWriter } from './juteWriter';
 import { OpCode, Xid } from './protocol';
 import type { Request } from './request';
-import type { Readable } from 'node:stream';
-import * as l10n from '@vscode/l10n';
 
 /** What happens on a connection, in the server's order. */
 export interface ConnectionListener {

@@ -1,7 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import { lookup } from 'node:dns/promises';
-import { connect, connect as connectTcp, isIP, type Socket } from 'node:net';
 import { once } from 'node:events';
+import { connect, connect as connectTcp, isIP, type Socket } from 'node:net';
+import * as l10n from '@vscode/l10n';
 import { codeOf, errorWithCode } from '../../base/assert';
 import { abortable, within } from '../../base/async';
 import { gatewayOf, type PodNamespace, podsOf } from '../../domain/addressMap';

@@ -1,18 +1,18 @@
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { codeOf } from '../../base/assert';
 import * as l10n from '@vscode/l10n';
+import { codeOf } from '../../base/assert';
 import { abortable } from '../../base/async';
 import type { ConnectFailure } from '../connectFailure';
 import type { HostPort } from '../connectString';
+import { sendFourLetterWord } from '../fourLetterWords';
+import { ServerCommandError, type ServerCommandErrorCode } from '../serverCommandError';
 import { dial, type DialOptions, TOO_MANY_CONNECTIONS } from './dial';
 import { backoffMs, Hosts } from './hosts';
 import type { Link } from './link';
 import { refused } from './prologue';
 import { prepareSignIn, type SignIn } from './sasl';
 import type { SessionSettings } from './settings';
-import { sendFourLetterWord } from '../fourLetterWords';
-import { ServerCommandError, type ServerCommandErrorCode } from '../serverCommandError';
 /** A connection that lasted that long was a success: the next one is tried without delay. */
 const STABLE_MS = 2_000;
 /** The share of the session timeout that one wait may take while there is a session to save. */

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import { errorWithCode } from '../../base/assert';
 import * as l10n from '@vscode/l10n';
+import { errorWithCode } from '../../base/assert';
 import { ClosedByServer, Connection, type ConnectionListener } from './connection';
 import { TOO_MANY_CONNECTIONS } from './dial';
 import { DEFAULT_FRAME_LIMIT } from './frames';

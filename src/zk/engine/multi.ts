@@ -1,5 +1,5 @@
-import type { ZnodeStat } from '../../domain/znode/stat';
 import { assertNever } from '../../base/assert';
+import type { ZnodeStat } from '../../domain/znode/stat';
 import { ZkError } from '../errors';
 import type { JuteReader } from './juteReader';
 import type { JuteWriter } from './juteWriter';

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../base/disposable';
+import { ZkError } from '../errors';
 import type { Capabilities } from './capabilities';
 import type { Connection } from './connection';
 import { Fifo } from './fifo';
 import type { Request } from './request';
-import { ZkError } from '../errors';
 
 /** Requests are handed to the socket in portions of about this size. */
 const PORTION_BYTES = 256 * 1024;

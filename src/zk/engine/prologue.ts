@@ -3,11 +3,11 @@ import { ZkError } from '../errors';
 import type { Capabilities } from './capabilities';
 import { writeAuth } from './handshake';
 import { type Operation, atRoot } from './operation';
+import { getData } from './operations';
 import { OpCode } from './protocol';
 import { needsSetWatches2, rewatchRequests, setWatches, setWatches2 } from './rewatch';
 import { saslStep, type SignIn } from './sasl';
 import type { PersistentMode, Watches } from './watches';
-import { getData } from './operations';
 
 export const auth: Operation<Credential, void> = {
   opCode: OpCode.auth,

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { createHash, randomBytes } from 'node:crypto';
+import * as l10n from '@vscode/l10n';
 import type { SaslOptions } from '../client';
 import { ZkError } from '../errors';
 import type { Operation } from './operation';

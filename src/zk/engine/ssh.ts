@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import * as l10n from '@vscode/l10n';
 import { errorWithCode } from '../../base/assert';
 import { formatHost, type HostPort } from '../connectString';
 import { tunnelBy } from './tunnel';

@@ -1,7 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import { readFile } from 'node:fs/promises';
 import { isIP, type Socket } from 'node:net';
 import { checkServerIdentity, connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
+import * as l10n from '@vscode/l10n';
 import type { TlsOptions } from '../client';
 import type { HostPort } from '../connectString';
 import { isKeyStore, readKeyStore } from './javaKeyStore';

@@ -1,7 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import type { Readable } from 'node:stream';
+import * as l10n from '@vscode/l10n';
 import { codeOf, errorWithCode } from '../../base/assert';
 import { within } from '../../base/async';
 

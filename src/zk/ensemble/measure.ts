@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { SessionFacts } from '../../domain/live/calibrate';
 import {
   ENOUGH_SECONDS,
   ENOUGH_WRITES,
   type Observation,
   observe,
 } from '../../domain/live/observation';
-import type { SessionFacts } from '../../domain/live/calibrate';
-import { isProblems } from '../../domain/problem';
 import type { EnsembleSample } from '../../domain/metrics/ensembleSample';
 import type { ServerSample } from '../../domain/metrics/sample';
+import { isProblems } from '../../domain/problem';
 import { type ClientSession, listSessions, pingsOf } from './clients';
 import type { EnsembleSampler } from './sampler';
 

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
+import { messageOf } from '../../base/assert';
+import type { MemberSample, Refusal, Remedy } from '../../domain/metrics/ensembleSample';
 import {
   readGauges,
   readLifetime,
   readTotals,
   type ServerSample,
 } from '../../domain/metrics/sample';
-import type { MemberSample, Refusal, Remedy } from '../../domain/metrics/ensembleSample';
-import { messageOf } from '../../base/assert';
 import { sendFourLetterWord } from '../fourLetterWords';
 import { parseMntr, parseSrvr, type ServerMetrics, type ServerReport } from '../metrics';
 import { ServerCommandError } from '../serverCommandError';

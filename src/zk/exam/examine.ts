@@ -3,8 +3,8 @@ import { FEW_WRITES, predict } from '../../domain/capacity/exam/predict';
 import type { PlanFacts } from '../../domain/config/facts';
 import type { Installation } from '../local/programs';
 import { ExamClients } from './clients';
-import { measureMachine } from './machine';
 import { ExamRun } from './examRun';
+import { measureMachine } from './machine';
 import { ExamServers } from './servers';
 import { writeExam } from './write';
 

@@ -2,9 +2,9 @@ import { open } from 'node:fs/promises';
 import { availableParallelism, cpus } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Machine } from '../../domain/capacity/exam/exam';
 import { sum, sumOf } from '../../domain/math/arithmetic';
 import { majority } from '../../domain/quorum';
-import type { Machine } from '../../domain/capacity/exam/exam';
 
 const RECORD = new Uint8Array(1000);
 /** Logs of a server that is not saturated leave the disk in peace now and then. */

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { lookup, lookupService } from 'node:dns/promises';
+import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
 import type { KerberosOptions } from '../client';
 import type { SaslExchange, SignIn } from '../engine/sasl';

@@ -1,9 +1,9 @@
-import * as l10n from '@vscode/l10n';
 import { resolveSrv } from 'node:dns/promises';
 import { readFile } from 'node:fs/promises';
-import { dial } from '../engine/dial';
+import * as l10n from '@vscode/l10n';
 import type { HostPort } from '../connectString';
 import { APPLICATION, FIELD, find, numberAt, OCTETS, SEQUENCE } from '../der';
+import { dial } from '../engine/dial';
 
 /** For one of several KDCs. */
 const PATIENCE_MS = 3_000;

@@ -1,9 +1,9 @@
-import * as l10n from '@vscode/l10n';
 import { readFile } from 'node:fs/promises';
+import * as l10n from '@vscode/l10n';
 import type { KerberosOptions } from '../client';
+import { APPLICATION, der, FIELD, find, get, SEQUENCE } from '../der';
 import { ZkError } from '../errors';
 import { NoTicket, UnknownServer, type GssContext } from './context';
-import { APPLICATION, der, FIELD, find, get, SEQUENCE } from '../der';
 import { ENCRYPTION_TYPES, keyOfPassword, type Key } from './encryption';
 import { keytabUser, loginIn } from './files';
 import { KdcError, KdcErrors } from './kdc';

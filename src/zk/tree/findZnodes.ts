@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { createContext, Script, type Context } from 'node:vm';
+import * as l10n from '@vscode/l10n';
 import { codeOf } from '../../base/assert';
 import {
   compileSearch,

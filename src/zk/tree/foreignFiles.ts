@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { SaxesParser } from 'saxes';
+import { encodeUtf8 } from '../../domain/textCoding';
 import { ALL_PERMISSIONS, OPEN_ACL, PERMISSIONS, type AclEntry } from '../../domain/znode/acl';
 import { compareInTree } from '../../domain/znode/names';
 import { isWithin, parsePath, ROOT, type ZPath } from '../../domain/znode/path';
-import { encodeUtf8 } from '../../domain/textCoding';
 import { NULL_DATA } from '../engine/nullData';
 import type { TreeZnode } from './difference';
 

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { binaryTag, dump, FAILSAFE_SCHEMA, load, nullCoreTag, YAMLException } from 'js-yaml';
+import { decodeUtf8, encodeUtf8 } from '../../domain/textCoding';
 import type { AclEntry } from '../../domain/znode/acl';
 import { formatAclEntry, parseAclEntry, sameAcl } from '../../domain/znode/aclText';
 import { compareInTree } from '../../domain/znode/names';
 import { isWithin, parsePath, type ZPath } from '../../domain/znode/path';
-import { decodeUtf8, encodeUtf8 } from '../../domain/textCoding';
 import { isMasked } from '../edit/permission';
 import { NULL_DATA } from '../engine/nullData';
 import type { TreeZnode } from './difference';

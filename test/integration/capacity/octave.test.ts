@@ -2,6 +2,7 @@
  * The closed forms beside Octave's package `queueing` on seeded random parameters, all in one
  * process.
  */
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   type ClosedSolution,

@@ -1,7 +1,7 @@
-import type { Problem } from '../../../src/domain/problem';
 import { expect } from 'vitest';
 import { createPlacement } from '../../../src/domain/placement/createPlacement';
 import type { Options, Placement } from '../../../src/domain/placement/types';
+import type { Problem } from '../../../src/domain/problem';
 import type { OracleCase, Placements } from '../../tools/placement/oracle';
 import { SEED } from './samples';
 

@@ -1,5 +1,5 @@
-import type { Server } from '../../../src/domain/placement/types';
 import type { Random } from '../../../src/base/random';
+import type { Server } from '../../../src/domain/placement/types';
 import { effort, seedFrom } from '../../tools/long';
 
 export const SEED = seedFrom('ZKW_PLACEMENT_SEED');

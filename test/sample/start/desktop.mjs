@@ -1,5 +1,6 @@
 // @ts-check
 /** The desktop VS Code that a user has, as an extension development host. */
+
 import { spawn } from 'node:child_process';
 import { access, constants, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';

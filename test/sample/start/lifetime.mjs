@@ -1,5 +1,6 @@
 // @ts-check
 /** Everything that `npm start` starts ends with it, however it ends. */
+
 import { spawn } from 'node:child_process';
 import { readdir, readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';

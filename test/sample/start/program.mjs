@@ -1,4 +1,5 @@
 // @ts-check
+
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';

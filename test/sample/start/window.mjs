@@ -1,5 +1,6 @@
 // @ts-check
 /** What the window of the demonstration shows. */
+
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -1,4 +1,5 @@
 // @ts-check
+
 import { ensureDebianPackages } from '../debian.mjs';
 
 /** Programs and libraries whose placements ours are compared with, and what drives them. */

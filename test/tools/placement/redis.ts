@@ -1,6 +1,6 @@
+import { join } from 'node:path';
 import { freePorts } from '../zookeeper/ports.mjs';
 import { withDaemon } from './daemon';
-import { join } from 'node:path';
 import { pipeline } from './pipeline';
 import { withDirectory } from './temporary';
 

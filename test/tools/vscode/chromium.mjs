@@ -1,5 +1,6 @@
 // @ts-check
 /** The browser that shows the workbench: one that is installed, else Debian's. */
+
 import { access, constants } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { ensureDebianPackages } from '../debian.mjs';

@@ -1,4 +1,5 @@
 // @ts-check
+
 import { format } from 'node:util';
 
 /**

@@ -7,6 +7,7 @@
  * `ZKW_VSCODE` = newest | oldest; `ZKW_UNTRUSTED=1` opens the workspace in restricted mode, which
  * `runTests` itself can not ask for; `ZKW_HOST_TIMEOUT_MS` limits the whole run.
  */
+
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { parseArguments } from './arguments.mjs';

@@ -4,6 +4,7 @@
  * in `code-server`. Only the part of that package that is VS Code is unpacked, and nothing is
  * compiled.
  */
+
 import { execFile } from 'node:child_process';
 import { copyFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,5 +1,6 @@
 // @ts-check
 /** The few things that the installer asks of npm. */
+
 import { execFile } from 'node:child_process';
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -4,6 +4,7 @@
  * it reads and writes all files of this user: it wants a token, which other users of the machine must
  * not see in a file or in the list of processes.
  */
+
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { createWriteStream } from 'node:fs';

@@ -3,6 +3,7 @@
  * A browser page for VS Code. Without a graphics card, and under remote control, a page spends much of
  * its time on work that no test looks at, which is left out here.
  */
+
 import { chromium } from 'playwright-core';
 import { CHROMIUM_FLAGS, ensureChromium } from './chromium.mjs';
 

@@ -1,4 +1,5 @@
 // @ts-check
+
 import { cp, mkdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

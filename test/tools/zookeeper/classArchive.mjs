@@ -1,7 +1,7 @@
 // @ts-check
+
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-
 import { cached } from '../cache.mjs';
 import { ensembleLines } from './config.mjs';
 import { planServers, prepareServer } from './prepare.mjs';

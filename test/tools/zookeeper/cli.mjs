@@ -1,4 +1,5 @@
 // @ts-check
+
 import { startEnsemble, startStandalone } from './server.mjs';
 
 /**

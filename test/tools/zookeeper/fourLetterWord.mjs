@@ -1,4 +1,5 @@
 // @ts-check
+
 import { connect } from 'node:net';
 
 /**

@@ -1,7 +1,7 @@
 // @ts-check
+
 import { access, constants, readdir } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
-
 import { ensureDebianPackages } from '../debian.mjs';
 import { jarsOf } from './otherVersion.mjs';
 

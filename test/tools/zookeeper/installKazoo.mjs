@@ -1,7 +1,7 @@
 // @ts-check
+
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-
 import { ensureDebianPackages } from '../debian.mjs';
 
 const run = promisify(execFile);

@@ -1,4 +1,5 @@
 // @ts-check
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';

@@ -3,11 +3,11 @@
  * ZooKeeper's own jars in another version than the machine's Debian has, from another Debian release.
  * They are unpacked, not installed: both versions run side by side, with the same libraries.
  */
+
 import { execFile } from 'node:child_process';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-
 import { cached } from '../cache.mjs';
 
 const run = promisify(execFile);

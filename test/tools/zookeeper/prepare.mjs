@@ -1,8 +1,8 @@
 // @ts-check
+
 import { mkdir, mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-
 import { configText, LOG4J_PROPERTIES } from './config.mjs';
 import { freePorts } from './ports.mjs';
 import { PortTakenError } from './startFailure.mjs';

@@ -1,7 +1,7 @@
 // @ts-check
+
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
-
 import { freePorts } from './ports.mjs';
 import { ProxyLink } from './proxyLink.mjs';
 import { requestReader } from './requests.mjs';

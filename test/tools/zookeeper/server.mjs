@@ -1,4 +1,5 @@
 // @ts-check
+
 import { classArchive } from './classArchive.mjs';
 import { ensembleLines, standaloneLines } from './config.mjs';
 import { ensureZooKeeper } from './install.mjs';

@@ -1,4 +1,5 @@
 // @ts-check
+
 import { readFile } from 'node:fs/promises';
 
 const LOG_TAIL_LINES = 40;

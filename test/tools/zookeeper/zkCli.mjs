@@ -1,4 +1,5 @@
 // @ts-check
+
 import { spawn } from 'node:child_process';
 import { delimiter } from 'node:path';
 import { classArchive } from './classArchive.mjs';

@@ -1,4 +1,5 @@
 // @ts-check
+
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const POLL_MS = 25;

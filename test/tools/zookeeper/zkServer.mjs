@@ -1,7 +1,7 @@
 // @ts-check
+
 import { rm } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-
 import { HOST } from './config.mjs';
 import { fourLetterWord, serverMode } from './fourLetterWord.mjs';
 import { startGuarded } from './guardedProcess.mjs';

@@ -7,8 +7,8 @@ import { throughputBySize } from '../../../src/domain/capacity/charts/throughput
 import { evaluate } from '../../../src/domain/capacity/plan/evaluate';
 import type { PlanInput } from '../../../src/domain/capacity/plan/inputFields';
 import { planOf } from '../../../src/domain/capacity/plan/plan';
-import { isProblems } from '../../../src/domain/problem';
 import { reportAdvice } from '../../../src/domain/capacity/report/findings';
+import { isProblems } from '../../../src/domain/problem';
 import { inputOf, SAMPLES, sample, valueOf } from './planSupport';
 
 function evaluated(input: PlanInput) {

@@ -9,9 +9,9 @@ import { logRecordBytes, SNAPSHOT_ENTRY } from '../../../src/domain/capacity/ens
 import { groupCommit } from '../../../src/domain/capacity/ensemble/groupCommit';
 import { znodeHeap } from '../../../src/domain/capacity/ensemble/heap';
 import { kthFastest, quantile } from '../../../src/domain/capacity/ensemble/orderStatistic';
-import { majority } from '../../../src/domain/quorum';
 import { meanTimeToLoss } from '../../../src/domain/capacity/ensemble/repair';
 import { slowQuorum } from '../../../src/domain/capacity/ensemble/snapshotInterference';
+import { majority } from '../../../src/domain/quorum';
 import golden from '../../fixtures/capacity-golden.json';
 import oracle from '../../fixtures/capacity-oracle.json';
 import { solved, unavailability } from './ensembleSupport';

@@ -6,8 +6,8 @@ import {
   layoutOutcome,
   layoutsOf,
 } from '../../../src/domain/capacity/ensemble/layouts';
-import { MOST_VOTERS } from '../../../src/domain/quorum';
 import { isProblems } from '../../../src/domain/problem';
+import { MOST_VOTERS } from '../../../src/domain/quorum';
 
 const RATES = { serverDown: 0.001, zoneDown: 0.0005, commonCause: 0 };
 const codes = (layout: number[]): string[] => layoutNotes(layout, RATES).map(({ code }) => code);

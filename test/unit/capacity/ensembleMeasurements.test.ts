@@ -1,6 +1,5 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { znodeHeap } from '../../../src/domain/capacity/ensemble/heap';
-import { onDisk, poissonArrivals } from '../../simulation/logSimulation';
 import { HARDWARE } from '../../../src/domain/capacity/ensemble/presets';
 import {
   mixedThroughput,
@@ -8,8 +7,9 @@ import {
   type Shape,
   writeThroughput,
 } from '../../../src/domain/capacity/ensemble/throughput';
-import { seededRandom } from '../../simulation/random';
 import measured from '../../fixtures/zookeeper-measurements.json';
+import { onDisk, poissonArrivals } from '../../simulation/logSimulation';
+import { seededRandom } from '../../simulation/random';
 import { quantileOf } from './ensembleSupport';
 
 interface Row {

@@ -15,7 +15,6 @@ import {
   quantile,
 } from '../../../src/domain/capacity/ensemble/orderStatistic';
 import { HARDWARE } from '../../../src/domain/capacity/ensemble/presets';
-import { majority } from '../../../src/domain/quorum';
 import {
   slowQuorum,
   snapCountFor,
@@ -25,6 +24,7 @@ import {
   readThroughput,
   writeThroughput,
 } from '../../../src/domain/capacity/ensemble/throughput';
+import { majority } from '../../../src/domain/quorum';
 import { solved, unavailability } from './ensembleSupport';
 
 const close = (a: number, b: number, relative = 1e-9): void =>

@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest';
-import { fieldAt, parsePath, withValueAt } from '../../../src/domain/capacity/plan/paths';
-import { bytes, short } from '../../../src/domain/numbers';
-import { BYTES, parseQuantity } from '../../../src/domain/quantity';
-import { evaluate } from '../../../src/domain/capacity/plan/evaluate';
+import { groupCommit } from '../../../src/domain/capacity/ensemble/groupCommit';
+import { layoutOutcome } from '../../../src/domain/capacity/ensemble/layouts';
 import { MAX_DOCUMENT, parsePlan, readPlan } from '../../../src/domain/capacity/plan/document';
+import { evaluate } from '../../../src/domain/capacity/plan/evaluate';
 import { fromVersion1 } from '../../../src/domain/capacity/plan/fromVersion1';
+import { fieldAt, parsePath, withValueAt } from '../../../src/domain/capacity/plan/paths';
 import { plan } from '../../../src/domain/capacity/plan/plan';
 import { rounded } from '../../../src/domain/capacity/plan/rounding';
 import { goalTexts, planText } from '../../../src/domain/capacity/plan/text';
-import { groupCommit } from '../../../src/domain/capacity/ensemble/groupCommit';
-import { layoutOutcome } from '../../../src/domain/capacity/ensemble/layouts';
+import { bytes, short } from '../../../src/domain/numbers';
 import { isProblems } from '../../../src/domain/problem';
+import { BYTES, parseQuantity } from '../../../src/domain/quantity';
 import { inputOf, planned, problemsOf, sample, SAMPLES, sampleText, valueOf } from './planSupport';
 
 const withEnsemble = (ensemble: object, ownLoad: object = {}) => inputOf({ ensemble, ownLoad });

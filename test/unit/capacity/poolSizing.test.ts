@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import golden from '../../fixtures/capacity-golden.json';
 import {
   hottestShare,
   MOST_SERVERS,
@@ -11,6 +10,7 @@ import {
 import { EVEN } from '../../../src/domain/capacity/pool/spread';
 import { zipfShare } from '../../../src/domain/capacity/queueing/zipf';
 import { isProblems } from '../../../src/domain/problem';
+import golden from '../../fixtures/capacity-golden.json';
 import { ringSpread } from './poolSupport';
 
 const load = (changes: Partial<PoolLoad> = {}): PoolLoad => ({

@@ -1,7 +1,8 @@
 /** Every value of the data files that concerns a queueing model. */
+
 import { afterAll, describe, expect, it } from 'vitest';
-import { erlangB, erlangC, multiServer } from '../../../src/domain/capacity/queueing/multiServer';
 import { exactClosed, schweitzerClosed } from '../../../src/domain/capacity/queueing/closedNetwork';
+import { erlangB, erlangC, multiServer } from '../../../src/domain/capacity/queueing/multiServer';
 import { supermarketResponse } from '../../../src/domain/capacity/queueing/supermarket';
 import golden from '../../fixtures/capacity-golden.json';
 import oracle from '../../fixtures/capacity-oracle.json';

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { erlangC, multiServer } from '../../../src/domain/capacity/queueing/multiServer';
-import { cheHitRatio, lruHitRatio } from '../../simulation/lruCache';
-import { poissonManyServers } from '../../../src/domain/capacity/queueing/manyServers';
 import { exactClosed, schweitzerClosed } from '../../../src/domain/capacity/queueing/closedNetwork';
+import { poissonManyServers } from '../../../src/domain/capacity/queueing/manyServers';
+import { erlangC, multiServer } from '../../../src/domain/capacity/queueing/multiServer';
 import { supermarketResponse } from '../../../src/domain/capacity/queueing/supermarket';
 import { harmonic, zipfPopularity } from '../../../src/domain/capacity/queueing/zipf';
+import { cheHitRatio, lruHitRatio } from '../../simulation/lruCache';
 
 const load = fc
   .record({

@@ -1,6 +1,6 @@
 /** Simulations on fixed seeds beside exact models, at their own 99 % intervals; of each kind a few. */
+
 import { describe, expect, it } from 'vitest';
-import { lruHitRatio } from '../../simulation/lruCache';
 import { poissonManyServers } from '../../../src/domain/capacity/queueing/manyServers';
 import { multiServer } from '../../../src/domain/capacity/queueing/multiServer';
 import { supermarketResponse } from '../../../src/domain/capacity/queueing/supermarket';
@@ -8,6 +8,7 @@ import { harmonic } from '../../../src/domain/capacity/queueing/zipf';
 import { type BalancingPolicy, simulateBalancing } from '../../simulation/balancing';
 import { durations } from '../../simulation/durations';
 import type { Estimate } from '../../simulation/estimate';
+import { lruHitRatio } from '../../simulation/lruCache';
 import { simulateQueue } from '../../simulation/queue';
 import { seededRandom } from '../../simulation/random';
 import { studentT } from '../../simulation/studentT';

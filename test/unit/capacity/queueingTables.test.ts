@@ -1,9 +1,10 @@
 /** Published tables and textbook examples; digits as printed there decide the tolerance. */
+
 import { describe, it } from 'vitest';
-import { erlangB, erlangC, multiServer } from '../../../src/domain/capacity/queueing/multiServer';
-import { lruHitRatio } from '../../simulation/lruCache';
 import { exactClosed, schweitzerClosed } from '../../../src/domain/capacity/queueing/closedNetwork';
+import { erlangB, erlangC, multiServer } from '../../../src/domain/capacity/queueing/multiServer';
 import { supermarketResponse } from '../../../src/domain/capacity/queueing/supermarket';
+import { lruHitRatio } from '../../simulation/lruCache';
 import { expectClose, QUANTILE } from './queueingSupport';
 
 describe('one queue', () => {

@@ -1,18 +1,18 @@
 import { describe, expect, test } from 'vitest';
+import { maxChildren } from '../../../src/domain/capacity/ensemble/limits';
+import { cheapestPool } from '../../../src/domain/capacity/pool/instances';
 import {
   responseDistribution,
   responseQuantiles,
 } from '../../../src/domain/capacity/pool/response';
-import { cheapestPool } from '../../../src/domain/capacity/pool/instances';
 import { EVEN, exactImbalance, spreadOf } from '../../../src/domain/capacity/pool/spread';
-import { lruHitRatio } from '../../simulation/lruCache';
 import { exactClosed } from '../../../src/domain/capacity/queueing/closedNetwork';
-import { isProblems } from '../../../src/domain/problem';
 import { itemsForHitRatio } from '../../../src/domain/capacity/scenarios/cache';
 import { membershipLoad, NO_LOAD, together } from '../../../src/domain/capacity/scenarios/load';
-import { simulateQueue } from '../../simulation/queue';
-import { maxChildren } from '../../../src/domain/capacity/ensemble/limits';
 import { imbalanceQuantile } from '../../../src/domain/placement/balance';
+import { isProblems } from '../../../src/domain/problem';
+import { lruHitRatio } from '../../simulation/lruCache';
+import { simulateQueue } from '../../simulation/queue';
 import { inputOf, planned, problemsOf, sample, valueOf, withSaid } from './planSupport';
 
 function imbalance(preset: string, servers: number, options = {}): number {

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { ProfileName } from '../../../src/domain/capacity/uses/profiles';
-import { short } from '../../../src/domain/numbers';
 import { PROFILES } from '../../../src/domain/capacity/uses/profiles';
+import { short } from '../../../src/domain/numbers';
 import { inputOf, planned, valueOf } from './planSupport';
 
 const MANUAL = readFileSync(

@@ -3,8 +3,8 @@ import { UsageError } from '../../../src/cli/command';
 import { accessTo, pacerOf } from '../../../src/cli/ensemble';
 import { bytesOfKey, encodingOf } from '../../../src/cli/keys';
 import { optionsOf, presetOf, problemsAsError } from '../../../src/cli/placementArguments';
-import { parseServerList } from '../../../src/domain/ring/parseChoices';
 import type { Preset } from '../../../src/domain/placement/types';
+import { parseServerList } from '../../../src/domain/ring/parseChoices';
 
 const preset = {
   id: 'made-up',

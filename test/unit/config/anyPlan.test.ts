@@ -1,10 +1,10 @@
 import { assert, constantFrom, integer, property, record, string } from 'fast-check';
 import { expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { isProblems } from '../../../src/domain/problem';
 import { changesOf } from '../../../src/domain/config/changes';
 import { planFacts } from '../../../src/domain/config/facts';
 import { lintZooCfg } from '../../../src/domain/config/lint/lint';
+import { isProblems } from '../../../src/domain/problem';
 import { effort } from '../../tools/long';
 import { anyCharacter } from '../anyCharacter';
 import { sample, SAMPLES } from '../capacity/planSupport';

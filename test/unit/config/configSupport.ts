@@ -1,10 +1,10 @@
 import type { EnsembleInput } from '../../../src/domain/capacity/plan/inputFields';
-import { isProblems } from '../../../src/domain/problem';
 import { planFacts, type PlanFacts } from '../../../src/domain/config/facts';
 import { type ConfigFile, type ConfigTarget, TARGETS } from '../../../src/domain/config/file';
 import { merge } from '../../../src/domain/config/merge';
 import { configFiles, type WriteOptions } from '../../../src/domain/config/write';
 import type { WriteResult } from '../../../src/domain/config/writeResult';
+import { isProblems } from '../../../src/domain/problem';
 import { sample, type SAMPLES } from '../capacity/planSupport';
 
 const known = new Map<string, PlanFacts>();

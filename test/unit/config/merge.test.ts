@@ -1,11 +1,11 @@
 import { array, assert, constantFrom, property, string, tuple } from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { isProblems } from '../../../src/domain/problem';
 import { planFacts } from '../../../src/domain/config/facts';
 import type { ConfigFile } from '../../../src/domain/config/file';
 import { merge } from '../../../src/domain/config/merge';
 import { cfgValue, parseZooCfg } from '../../../src/domain/config/zooCfgParse';
 import { PLAN_KEYS } from '../../../src/domain/config/zooKeys';
+import { isProblems } from '../../../src/domain/problem';
 import { fileOf, filesOf, mergedOf, sampleFacts } from './configSupport';
 
 const files = filesOf(sampleFacts('queue'));

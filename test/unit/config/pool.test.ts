@@ -1,8 +1,8 @@
-import type { Problem } from '../../../src/domain/problem';
 import { describe, expect, it } from 'vitest';
 import { poolConfig, poolProgramOf, type PoolInput } from '../../../src/domain/config/pool';
 import { presets } from '../../../src/domain/placement/presets';
 import type { Server } from '../../../src/domain/placement/types';
+import type { Problem } from '../../../src/domain/problem';
 
 const SERVERS: Server[] = [
   { address: '10.0.0.1:11211', weight: 2, zone: 'east' },

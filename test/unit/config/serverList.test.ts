@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { isProblems } from '../../../src/domain/problem';
 import { configChanges } from '../../../src/domain/config/configChanges';
 import { SERVER_TARGETS, type ConfigTarget } from '../../../src/domain/config/file';
 import { lintZooCfg } from '../../../src/domain/config/lint/lint';
 import { merge } from '../../../src/domain/config/merge';
 import { configFiles } from '../../../src/domain/config/write';
 import { parseZooCfg } from '../../../src/domain/config/zooCfgParse';
+import { isProblems } from '../../../src/domain/problem';
 import { filesOf, sampleFacts, writtenOf } from './configSupport';
 
 type Files = Readonly<Record<string, string>>;

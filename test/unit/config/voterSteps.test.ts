@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { isProblems } from '../../../src/domain/problem';
 import { configChanges } from '../../../src/domain/config/configChanges';
 import type { PlanFacts } from '../../../src/domain/config/facts';
 import type { ConfigTarget } from '../../../src/domain/config/file';
 import { configFiles } from '../../../src/domain/config/write';
 import type { WriteNote } from '../../../src/domain/config/writeResult';
+import { isProblems } from '../../../src/domain/problem';
 import { fileOf, filesOf, sampleFacts } from './configSupport';
 
 const COMPOSE = 'docker-compose.yml';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { evaluate } from '../../../src/domain/capacity/plan/evaluate';
-import { isProblems } from '../../../src/domain/problem';
 import { bandsOf } from '../../../src/domain/dashboard/bands';
 import type { ChartId } from '../../../src/domain/dashboard/charts';
+import { isProblems } from '../../../src/domain/problem';
 import { inputOf } from '../capacity/planSupport';
 
 const input = inputOf({

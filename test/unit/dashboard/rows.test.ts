@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { ticksOf } from '../../../media/dashboard/plot';
 import {
   thinned,
   topOf,
@@ -8,8 +9,6 @@ import {
   runsOf,
   timesOf,
 } from '../../../media/dashboard/series';
-import { ticksOf } from '../../../media/dashboard/plot';
-import type { Unit } from '../../../src/domain/numbers';
 import { CHARTS, type ChartId } from '../../../src/domain/dashboard/charts';
 import { csvOf } from '../../../src/domain/dashboard/csv';
 import { markersBetween } from '../../../src/domain/dashboard/markers';
@@ -23,6 +22,7 @@ import {
 } from '../../../src/domain/dashboard/rows';
 import type { EnsembleSample } from '../../../src/domain/metrics/ensembleSample';
 import { ensembleWindow } from '../../../src/domain/metrics/ensembleWindow';
+import type { Unit } from '../../../src/domain/numbers';
 import { answered, ensembleAt, unreachable } from '../metrics/samples';
 import { INTERVAL_MS, SimulatedEnsemble, START } from './simulate';
 

@@ -1,7 +1,7 @@
+import { Emitter } from '../../../src/base/event';
 import type { Reading } from '../../../src/domain/dashboard/rows';
 import type { MemberSample } from '../../../src/domain/metrics/ensembleSample';
 import { ensembleWindow } from '../../../src/domain/metrics/ensembleWindow';
-import { Emitter } from '../../../src/base/event';
 import type { DashboardSource } from '../../../src/ui/dashboard/controller';
 import { answered, ensembleAt, unreachable } from '../metrics/samples';
 

@@ -8,12 +8,12 @@ import { createChild } from '../../../src/ui/edit/create';
 import { deleteZnodes, type DeletePorts } from '../../../src/ui/edit/delete';
 import { chooseAndRestore, undoLastChange, type UndoPorts } from '../../../src/ui/edit/undo';
 import { UndoFiles } from '../../../src/ui/edit/undoFiles';
+import { Cancelled } from '../../../src/ui/userInput';
 import type { ZkClient } from '../../../src/zk/client';
-import { ZkError } from '../../../src/zk/errors';
 import { MadeModes, recordOverwrite, type LostZnode } from '../../../src/zk/edit/undo';
 import { Writer } from '../../../src/zk/edit/writer';
+import { ZkError } from '../../../src/zk/errors';
 import type { Session } from '../../../src/zk/sessions';
-import { Cancelled } from '../../../src/ui/userInput';
 import { EditClient } from '../../fakes/editClient';
 import { ScriptedUser, type Answer } from '../../fakes/userInput';
 

@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { ZPath } from '../../../src/domain/znode/path';
-import { ZkError } from '../../../src/zk/errors';
+import type { ZkReader } from '../../../src/zk/client';
 import { Pacer } from '../../../src/zk/edit/pacer';
 import { survey } from '../../../src/zk/edit/survey';
 import { planTakeOver } from '../../../src/zk/edit/takeOver';
-import type { ZkReader } from '../../../src/zk/client';
+import { ZkError } from '../../../src/zk/errors';
 import { EditClient } from '../../fakes/editClient';
 
 const path = (text: string): ZPath => text as ZPath;

@@ -2,10 +2,10 @@ import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { ZPath } from '../../../src/domain/znode/path';
-import type { Change, LostZnode, UndoWriter } from '../../../src/zk/edit/undo';
 import { silentLogger } from '../../../src/base/logger';
+import type { ZPath } from '../../../src/domain/znode/path';
 import { UndoFiles, type UndoFilesOptions } from '../../../src/ui/edit/undoFiles';
+import type { Change, LostZnode, UndoWriter } from '../../../src/zk/edit/undo';
 
 const path = (text: string): ZPath => text as ZPath;
 const HOUR_MS = 3_600_000;

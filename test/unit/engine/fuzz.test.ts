@@ -1,16 +1,16 @@
+import { EventEmitter } from 'node:events';
+import type { Socket } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { EventEmitter } from 'node:events';
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Socket } from 'node:net';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ZkError } from '../../../src/zk/errors';
 import { ClosedByServer, Connection } from '../../../src/zk/engine/connection';
 import { NO_SESSION } from '../../../src/zk/engine/handshake';
 import { settle } from '../../../src/zk/engine/reply';
 import { Request } from '../../../src/zk/engine/request';
 import { Watches } from '../../../src/zk/engine/watches';
+import { ZkError } from '../../../src/zk/errors';
 import { effort } from '../../tools/long';
 import { body, frame, replyHeader, samples, type Sample } from './traffic';
 

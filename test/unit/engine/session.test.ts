@@ -1,7 +1,7 @@
-import { mapped } from '../../../src/zk/connectString';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { DialBudget } from '../../../src/zk/engine/dialer';
+import { mapped } from '../../../src/zk/connectString';
 import { Capabilities } from '../../../src/zk/engine/capabilities';
+import { DialBudget } from '../../../src/zk/engine/dialer';
 import { Fifo } from '../../../src/zk/engine/fifo';
 import type { ConnectReply } from '../../../src/zk/engine/handshake';
 import { Heartbeat } from '../../../src/zk/engine/heartbeat';

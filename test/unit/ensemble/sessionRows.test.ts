@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { ensembleWindow } from '../../../src/domain/metrics/ensembleWindow';
 import { AskedClients } from '../../../src/ui/ensemble/askedClients';
 import type { SessionNode, SessionsNode, TreeNode } from '../../../src/ui/ensemble/nodes';
 import { type Clients, ephemeralRows, rowsOf } from '../../../src/ui/ensemble/sessionRows';
 import type { ClientSession } from '../../../src/zk/ensemble/clients';
 import type { EnsembleSampler, Reading } from '../../../src/zk/ensemble/sampler';
 import { answered, ensembleAt, unreachable } from '../metrics/samples';
-import { ensembleWindow } from '../../../src/domain/metrics/ensembleWindow';
 
 const ensemble = { kind: 'ensemble', connectionId: 'x' } as const;
 const server = { kind: 'server', connectionId: 'x', parent: ensemble, address: 's1' } as const;

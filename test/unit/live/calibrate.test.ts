@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { groupCommit } from '../../../src/domain/capacity/ensemble/groupCommit';
 import { calibrate, calibrationText } from '../../../src/domain/live/calibrate';
 import { consistency, observe } from '../../../src/domain/live/observation';
 import {
@@ -7,10 +8,9 @@ import {
   residualText,
   shortResidual,
 } from '../../../src/domain/live/residuals';
-import { groupCommit } from '../../../src/domain/capacity/ensemble/groupCommit';
 import { isProblems } from '../../../src/domain/problem';
-import { answered, ensembleAt, unreachable, type Values } from '../metrics/samples';
 import { measuredItems } from '../../../src/ui/plan/live/measuredItems';
+import { answered, ensembleAt, unreachable, type Values } from '../metrics/samples';
 import { observed, planFor } from './live';
 
 const NO_SESSIONS = { shortestTimeoutMs: undefined, mostPerAddress: undefined };
@@ -256,7 +256,7 @@ describe('calibrate', () => {
     expect(quiet.chosen.map(({ field }) => field)).not.toContain('ownLoad.sessions');
     const writes = items.find(({ label }) => label.startsWith('ownLoad.writes'));
     expect(writes?.icon).toBe('warning');
-    expect(writes?.detail).toMatch(/^Unreliable: 0 writes in 30 s: .*zxid/);
+    expect(writes?.detail).toMatch(/^Unreliable \(0 writes in 30 s, .*Source: .*zxid/);
   });
 
   it('says the main residual in the width of a question', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Emitter } from '../../../src/base/event';
-import type { Session } from '../../../src/zk/sessions';
 import { type ComparedEnsemble, Comparisons } from '../../../src/ui/plan/live/comparisons';
+import type { Session } from '../../../src/zk/sessions';
 import { answered, ensembleOf } from '../metrics/samples';
 import { observed } from './live';
 

@@ -1,14 +1,16 @@
 import { describe, expect, it } from 'vitest';
+import type { PlanInput } from '../../../src/domain/capacity/plan/inputFields';
 import { configDrift, type ServerConf } from '../../../src/domain/live/configDrift';
 import { type Drift, driftOf, outcomeOf } from '../../../src/domain/live/drift';
 import { driftText } from '../../../src/domain/live/driftText';
 import { type KnownHeadroom, loadPoint } from '../../../src/domain/live/headroom';
+import type { Observation } from '../../../src/domain/live/observation';
 import { driftNow, stillDiffering } from '../../../src/domain/live/stillDiffering';
 import type { EnsembleSample } from '../../../src/domain/metrics/ensembleSample';
-import type { Observation } from '../../../src/domain/live/observation';
-import type { PlanInput } from '../../../src/domain/capacity/plan/inputFields';
-import { isProblems } from '../../../src/domain/problem';
 import { ensembleWindow } from '../../../src/domain/metrics/ensembleWindow';
+import { isProblems } from '../../../src/domain/problem';
+import { driftSummary } from '../../../src/ui/plan/live/driftSummary';
+import { sample } from '../capacity/planSupport';
 import {
   answered,
   electing,
@@ -17,8 +19,6 @@ import {
   unreachable,
   type Values,
 } from '../metrics/samples';
-import { sample } from '../capacity/planSupport';
-import { driftSummary } from '../../../src/ui/plan/live/driftSummary';
 import { observed, planFor } from './live';
 
 const LOAD = {
@@ -287,7 +287,7 @@ describe('headroom', () => {
   it('is unknown, never all of it, where servers keep their reads to themselves', () => {
     const silent = drift({ reads: undefined, silent: 3, writes: 0 });
     expect(silent.headroom).toEqual({ kind: 'unknown', why: 'no server reports its reads' });
-    expect(driftText(silent)).toContain('Headroom\n  unknown: no server reports its reads.\n');
+    expect(driftText(silent)).toContain('Headroom\n  unknown (no server reports its reads).\n');
     const one = drift({ silent: 1 });
     expect(one.headroom).toEqual({
       kind: 'unknown',
@@ -299,7 +299,7 @@ describe('headroom', () => {
     const summary = (found: Drift) => driftSummary('Local', found);
     const refused = { reads: undefined, silent: 3, writeMs: undefined, fsyncMs: undefined };
     expect(summary(drift({ ...refused, voters: 3 }))).toMatch(
-      /^Local matches the plan, based on what its servers report \(\d+ unknown\)\. Headroom: unknown: no server reports its reads\.$/,
+      /^Local matches the plan, based on what its servers report \(\d+ unknown\)\. Headroom: unknown \(no server reports its reads\.$/,
     );
     expect(summary(drift({ writes: 900 }))).toMatch(
       /^Local has 1 difference from the plan \(10 unknown\)\. Headroom: \d/,

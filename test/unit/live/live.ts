@@ -1,5 +1,5 @@
-import type { Observation } from '../../../src/domain/live/observation';
 import type { PlanInput } from '../../../src/domain/capacity/plan/inputFields';
+import type { Observation } from '../../../src/domain/live/observation';
 import { inputOf } from '../capacity/planSupport';
 
 /** A plan of an ensemble alone. */

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
+import { heapMiB, planFacts } from '../../../src/domain/config/facts';
+import { limitKeys, timeoutKeys } from '../../../src/domain/config/zooKeys';
 import { HEAP } from '../../../src/domain/live/configDrift';
 import { driftOf } from '../../../src/domain/live/drift';
 import { observe } from '../../../src/domain/live/observation';
-import { heapMiB, planFacts } from '../../../src/domain/config/facts';
-import { limitKeys, timeoutKeys } from '../../../src/domain/config/zooKeys';
 import type { Role } from '../../../src/domain/metrics/sample';
 import { isProblems } from '../../../src/domain/problem';
 import { answered, ensembleAt, electing, unreachable } from '../metrics/samples';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { Random } from '../../../src/base/random';
 import { balanceOf } from '../../../src/domain/metrics/balance';
 import { isWhole, roleOf } from '../../../src/domain/metrics/ensembleSample';
 import { ensembleWindow } from '../../../src/domain/metrics/ensembleWindow';
 import { quorumOf } from '../../../src/domain/metrics/quorum';
-import { Random } from '../../../src/base/random';
 import {
   answered,
   connected,

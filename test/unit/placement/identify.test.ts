@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { Random } from '../../../src/base/random';
-import { decidingKey, identify, type Fit } from '../../../src/domain/placement/identify';
 import { createPlacement } from '../../../src/domain/placement/createPlacement';
+import { decidingKey, identify, type Fit } from '../../../src/domain/placement/identify';
 import { presets } from '../../../src/domain/placement/presets';
 import type { OptionValue, Placement, Preset, Server } from '../../../src/domain/placement/types';
 import { encodeUtf8 } from '../../../src/domain/textCoding';

@@ -1,8 +1,8 @@
 import { afterAll, describe, expect, it } from 'vitest';
+import { jumpBucket } from '../../../src/domain/placement/division/jump';
 import { toHex64 } from '../../../src/domain/placement/hashes/limbs';
 import { murmur2 } from '../../../src/domain/placement/hashes/murmur';
 import { compositeIdHash } from '../../../src/domain/placement/hashes/solr';
-import { jumpBucket } from '../../../src/domain/placement/division/jump';
 import type { Options, Placement, Server } from '../../../src/domain/placement/types';
 import { bytesOf, published } from './fixtures';
 import { addresses, place } from './place';

@@ -8,8 +8,8 @@ import { suggestWeights } from '../../../src/domain/placement/suggestWeights';
 import type { Options, Placement, Server } from '../../../src/domain/placement/types';
 import { changedServers, isNothing, tryWhatIf } from '../../../src/domain/placement/whatIf';
 import { isProblems } from '../../../src/domain/problem';
-import { seededRandom } from '../../simulation/random';
 import { encodeUtf8 } from '../../../src/domain/textCoding';
+import { seededRandom } from '../../simulation/random';
 
 const SERVERS: Server[] = [1, 2, 3, 4, 5].map((i) => ({
   address: `10.0.0.${i}:11211`,

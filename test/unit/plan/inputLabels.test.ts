@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { Field } from '../../../src/domain/fields/fields';
 import { PLAN_FIELD } from '../../../src/domain/capacity/plan/inputFields';
 import { INPUT_LABELS } from '../../../src/domain/capacity/words/inputLabels';
+import type { Field } from '../../../src/domain/fields/fields';
 
 /** The names of all inputs and groups in a field. */
 function namesIn(field: Field): string[] {

@@ -2,12 +2,12 @@ import { chmod, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { byScript, findCompose, findInstallations } from '../../../src/zk/local/programs';
 import type { LocalProcess, LocalSetup } from '../../../src/ui/plan/local/choice';
 import { currentServers, type LocalServer, readServer } from '../../../src/ui/plan/local/setup';
-import { countTogether, type LocalServerStatus } from '../../../src/zk/local/serverStatus';
 import { type LocalPorts, startLocal } from '../../../src/ui/plan/local/startLocal';
 import { startOrder } from '../../../src/ui/plan/local/startOrder';
+import { byScript, findCompose, findInstallations } from '../../../src/zk/local/programs';
+import { countTogether, type LocalServerStatus } from '../../../src/zk/local/serverStatus';
 import { type Answer, ScriptedUser } from '../../fakes/userInput';
 
 const MEMBER = `

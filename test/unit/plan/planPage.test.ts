@@ -11,9 +11,9 @@ import {
   withValueAt,
 } from '../../../src/domain/capacity/plan/paths';
 import { PlanPlaces } from '../../../src/domain/capacity/plan/places';
-import { isProblems } from '../../../src/domain/problem';
-import { initialOf, sentencesIn, valueOf } from '../../../src/domain/capacity/report/sentences';
 import { reportOf } from '../../../src/domain/capacity/report/report';
+import { initialOf, sentencesIn, valueOf } from '../../../src/domain/capacity/report/sentences';
+import { isProblems } from '../../../src/domain/problem';
 import { planned, sample, SAMPLES, sampleText } from '../capacity/planSupport';
 
 const apply = (text: string, changes: readonly InputChange[]): string => {

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { observe } from '../../../src/domain/live/observation';
-import { cfgInputs } from '../../../src/domain/live/cfgInputs';
-import { type FoundInput, measuredInputs } from '../../../src/domain/live/measuredInputs';
 import { readPlan } from '../../../src/domain/capacity/plan/document';
 import { fieldAt, pathText } from '../../../src/domain/capacity/plan/paths';
-import { isProblems, type Problem } from '../../../src/domain/problem';
 import { parseZooCfg } from '../../../src/domain/config/zooCfgParse';
+import { cfgInputs } from '../../../src/domain/live/cfgInputs';
+import { type FoundInput, measuredInputs } from '../../../src/domain/live/measuredInputs';
+import { observe } from '../../../src/domain/live/observation';
+import { isProblems, type Problem } from '../../../src/domain/problem';
 import { wholeZooCfg } from '../../../src/ui/plan/wizard/wholeZooCfg';
 import { answered, ensembleAt, unreachable } from '../metrics/samples';
 

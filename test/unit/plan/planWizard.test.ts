@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parsePlan } from '../../../src/domain/capacity/plan/document';
-import { isProblems } from '../../../src/domain/problem';
 import { titleOf, USE_NAMES } from '../../../src/domain/capacity/words/uses';
+import { isProblems } from '../../../src/domain/problem';
 import { UnreadableSource } from '../../../src/ui/plan/wizard/start';
 import { Cancelled, type PickItem } from '../../../src/ui/userInput';
 import type { Answer } from '../../fakes/userInput';

@@ -1,11 +1,11 @@
+import { askedOf, titleOf, type UseName } from '../../../src/domain/capacity/words/uses';
+import type { Memento } from '../../../src/ui/memento';
 import type {
   PlanFolder,
   PlanInputs,
   PlanPlace,
   StartSource,
 } from '../../../src/ui/plan/wizard/draft';
-import { askedOf, titleOf, type UseName } from '../../../src/domain/capacity/words/uses';
-import type { Memento } from '../../../src/ui/memento';
 import { askForPlan, type WizardPlan } from '../../../src/ui/plan/wizard/wizard';
 import type { PickItem, PickQuestion } from '../../../src/ui/userInput';
 import { ScriptedUser, type Answer } from '../../fakes/userInput';

@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { modelFiles, modelPage, modelSummaries } from '../../../src/domain/capacity/modelPages';
-import type { ReportDetails, ReportPlan } from '../../../src/domain/capacity/report/types';
 import { apart, bottomOf, logTicks } from '../../../media/report/scales';
-import { figureText } from '../../../src/domain/capacity/words/resultText';
+import { modelFiles, modelPage, modelSummaries } from '../../../src/domain/capacity/modelPages';
 import { reportOf } from '../../../src/domain/capacity/report/report';
+import type { ReportDetails, ReportPlan } from '../../../src/domain/capacity/report/types';
+import { figureText } from '../../../src/domain/capacity/words/resultText';
 import { SAMPLES, sampleText } from '../capacity/planSupport';
 
 const DOCS = join(import.meta.dirname, '../../../media/docs');

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { Member } from '../../../src/domain/membership/member';
 import { createPlacement } from '../../../src/domain/placement/createPlacement';
-import { isProblems } from '../../../src/domain/problem';
-import { encodeUtf8 } from '../../../src/domain/textCoding';
 import type { Placement } from '../../../src/domain/placement/types';
 import type { WhatIf } from '../../../src/domain/placement/whatIf';
 import type { PoolRing } from '../../../src/domain/pools/pool';
+import { isProblems } from '../../../src/domain/problem';
+import { encodeUtf8 } from '../../../src/domain/textCoding';
 import { choose } from '../../../src/ui/ring/choices';
 import { computeRing, type RingResult } from '../../../src/ui/ring/compute';
 import { describeChange } from '../../../src/ui/ring/events';

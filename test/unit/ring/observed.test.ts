@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { csv, parseCsv } from '../../../src/domain/csv';
+import { typedServers } from '../../../src/domain/placement/typedServers';
 import { checkImage } from '../../../src/domain/ring/image';
 import { loadOfCsv, loadOfJson } from '../../../src/domain/ring/observedLoad';
-import { typedServers } from '../../../src/domain/placement/typedServers';
 
 describe('CSV', () => {
   it('comes back as it was written', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { answerOf, reasonOf } from '../../../media/ring/answer';
-import { partsOf, type Parts } from '../../../media/ring/parts';
 import { KeyPlacer } from '../../../media/ring/keyPlacer';
+import { partsOf, type Parts } from '../../../media/ring/parts';
 import type { KeySummary } from '../../../media/ring/placerMessages';
 import { piecesOf, ribbonsOf, sectorsOf } from '../../../media/ring/sectors';
 import type { RingChoices } from '../../../src/domain/ring/choices';

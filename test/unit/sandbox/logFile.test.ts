@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { NotableEvents } from '../../../src/sandbox/dataFolder/notableEvents';
 import { readLog, type LogEntry } from '../../../src/sandbox/dataFolder/logFile';
+import { NotableEvents } from '../../../src/sandbox/dataFolder/notableEvents';
 import type { Change } from '../../../src/sandbox/dataFolder/transaction';
 import { OpCode } from '../../../src/zk/engine/protocol';
 import { unpackDataFolder } from '../../tools/dataFolders';

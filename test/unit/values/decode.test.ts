@@ -1,5 +1,5 @@
-import fc from 'fast-check';
 import { deflateSync, gzipSync, gunzipSync, inflateSync } from 'node:zlib';
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeValue, type DecodedValue } from '../../../src/domain/values/decode';
 import { encodeValue } from '../../../src/domain/values/encode';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { factsOf, measure } from '../../../src/zk/ensemble/measure';
 import type { ClientSession } from '../../../src/zk/ensemble/clients';
+import { factsOf, measure } from '../../../src/zk/ensemble/measure';
 import type { EnsembleSampler } from '../../../src/zk/ensemble/sampler';
 import { answered, ensembleAt, unreachable } from '../metrics/samples';
 

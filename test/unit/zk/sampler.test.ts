@@ -3,9 +3,9 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { Emitter } from '../../../src/base/event';
 import { silentLogger } from '../../../src/base/logger';
 import type { ConnectionState } from '../../../src/zk/client';
-import { ZkError } from '../../../src/zk/errors';
 import { EnsembleSampler, type Reading, steadyClock } from '../../../src/zk/ensemble/sampler';
 import { EnsembleSamplers } from '../../../src/zk/ensemble/samplers';
+import { ZkError } from '../../../src/zk/errors';
 import type { Session } from '../../../src/zk/sessions';
 
 /** Nobody listens on port 1, so that a sample takes no time. */

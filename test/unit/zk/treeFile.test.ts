@@ -1,9 +1,9 @@
-import { Ajv } from 'ajv';
-import * as fc from 'fast-check';
-import { load } from 'js-yaml';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Ajv } from 'ajv';
+import * as fc from 'fast-check';
+import { load } from 'js-yaml';
 import { describe, expect, it } from 'vitest';
 import { OPEN_ACL, type AclEntry } from '../../../src/domain/znode/acl';
 import { compareInTree } from '../../../src/domain/znode/names';

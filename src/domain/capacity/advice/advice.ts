@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
+import { type Unit } from '../../numbers';
+import { findPreset } from '../../placement/presets';
 import { isProblems } from '../../problem';
 import { layoutsOf } from '../ensemble/layouts';
 import { DISKS } from '../ensemble/presets';
 import { slowQuorum, snapCountFor } from '../ensemble/snapshotInterference';
-import { findPreset } from '../../placement/presets';
-import { type Change, evaluate, type Evaluation } from '../plan/evaluate';
 import { failureRates, fsyncOf } from '../plan/ensembleShape';
+import { type Change, evaluate, type Evaluation } from '../plan/evaluate';
 import type { EnsembleInput, PlanInput, PoolInput } from '../plan/inputFields';
 import { hasBurst } from '../scenarios/load';
-import { type Unit } from '../../numbers';
 
 /** What an improvement takes, the cheapest first. */
 export const EFFORTS = ['setting', 'program', 'hardware', 'servers'] as const;

@@ -1,5 +1,5 @@
-import type { Goal } from '../plan/report';
 import type { Plan } from '../plan/plan';
+import type { Goal } from '../plan/report';
 import type { Need, PoolSize } from '../pool/sizing';
 
 /** What asks for servers of a pool, the most first, and what binds before others that ask for as many. */

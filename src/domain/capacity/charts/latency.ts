@@ -1,11 +1,11 @@
 import { significant } from '../../numbers';
+import { isProblems } from '../../problem';
 import { writeLatency } from '../ensemble/writeLatency';
 import { writePath } from '../plan/ensembleShape';
 import type { Evaluation } from '../plan/evaluate';
 import type { PlanInput } from '../plan/inputFields';
 import { responseQuantiles } from '../pool/response';
 import { poolState } from '../pool/sizing';
-import { isProblems } from '../../problem';
 import { type CurveChart, pointsOf, steps } from './chart';
 
 /** Curves end a little before saturation, where latency has no bound. */

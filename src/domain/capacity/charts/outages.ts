@@ -1,5 +1,5 @@
-import { evenLayout, layoutOutcome } from '../ensemble/layouts';
 import { MOST_VOTERS } from '../../quorum';
+import { evenLayout, layoutOutcome } from '../ensemble/layouts';
 import { failureRates } from '../plan/ensembleShape';
 import type { Evaluation } from '../plan/evaluate';
 import type { PlanInput } from '../plan/inputFields';

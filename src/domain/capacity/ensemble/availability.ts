@@ -1,6 +1,6 @@
 import { sum } from '../../math/arithmetic';
-import { atLeast, binomial, type Counts, convolve } from './binomial';
 import { tolerated } from '../../quorum';
+import { atLeast, binomial, type Counts, convolve } from './binomial';
 
 /** A mean year of 365.25 days. */
 export const HOURS_A_YEAR = 8766;

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { short } from '../../numbers';
 import { isProblems, type Problem, problem } from '../../problem';
+import { MOST_VOTERS } from '../../quorum';
 import { betterLayout, noFaultTolerance } from './layoutNotes';
 import {
   evenLayout,
@@ -9,7 +10,6 @@ import {
   type LayoutOutcome,
   layoutsOf,
 } from './layouts';
-import { MOST_VOTERS } from '../../quorum';
 
 /** What a layout has to do. */
 export interface LayoutGoal {

@@ -1,6 +1,6 @@
 import { sum } from '../../math/arithmetic';
-import { MINUTES_A_YEAR, withCommonCause, zonesUnavailability } from './availability';
 import { tolerated } from '../../quorum';
+import { MINUTES_A_YEAR, withCommonCause, zonesUnavailability } from './availability';
 
 /** Failure probabilities of servers and zones, each 0–1. */
 export interface FailureRates {

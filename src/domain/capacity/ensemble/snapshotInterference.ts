@@ -1,6 +1,6 @@
+import { tolerated } from '../../quorum';
 import { fewest } from '../pool/fewest';
 import { atLeast, binomial } from './binomial';
-import { tolerated } from '../../quorum';
 
 export interface SnapshotLoad {
   readonly voters: number;

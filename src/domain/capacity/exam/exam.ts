@@ -1,4 +1,3 @@
-import { problem, type Problem } from '../../problem';
 import {
   choice,
   group,
@@ -12,6 +11,7 @@ import {
 } from '../../fields/fields';
 import { readField } from '../../fields/readField';
 import { significant, type Unit } from '../../numbers';
+import { problem, type Problem } from '../../problem';
 
 /** What an exam asks of a plan, in this order. */
 export const PROMISES = [

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
+import { messageOf } from '../../../base/assert';
 import { isObject } from '../../../base/json';
 import { map, text } from '../../fields/fields';
-import { messageOf } from '../../../base/assert';
+import { readField } from '../../fields/readField';
 import { isProblems, type Problem, problem } from '../../problem';
 import { fromVersion1 } from './fromVersion1';
 import { PLAN_FIELD, type PlanInput } from './inputFields';
-import { readField } from '../../fields/readField';
 
 export const DOCUMENT_VERSION = 2;
 /** Longer documents are refused before they are read. */

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
+import { choice, count, flag, group, open, part, real, share, whole } from '../../fields/fields';
 import { GIB, MIB } from '../../numbers';
+import { MOST_VOTERS } from '../../quorum';
 import { DEFAULT_MAX_BUFFER } from '../ensemble/limits';
 import { DISKS, HARDWARE } from '../ensemble/presets';
-import { MOST_VOTERS } from '../../quorum';
-import { choice, count, flag, group, open, part, real, share, whole } from '../../fields/fields';
 
 /** Slower disks and networks (1 MB/s, 1 Mbit/s) carry no ensemble. */
 const LEAST_DISK_RATE = 1e6;

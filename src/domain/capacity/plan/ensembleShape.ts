@@ -1,5 +1,6 @@
-import type { LayoutOutcome } from '../ensemble/layouts';
+import { isProblems, type Problem } from '../../problem';
 import { planLayout } from '../ensemble/layoutPlan';
+import type { LayoutOutcome } from '../ensemble/layouts';
 import { calibratedCosts, DISKS, HARDWARE } from '../ensemble/presets';
 import {
   type Costs,
@@ -10,7 +11,6 @@ import {
   writeThroughput,
 } from '../ensemble/throughput';
 import { type WriteLatency, writeLatency, type WritePath } from '../ensemble/writeLatency';
-import { isProblems, type Problem } from '../../problem';
 import { hasBurst, type ZooKeeperLoad } from '../scenarios/load';
 import type { EnsembleInput } from './inputFields';
 import { saturated } from './saturation';

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { ensemble } from './ensembleFields';
 import { count, group, open, real, type ValueOf, whole, text } from '../../fields/fields';
-import { coordination, pool } from './poolFields';
 import { profileFields } from '../uses/profiles';
+import { ensemble } from './ensembleFields';
+import { coordination, pool } from './poolFields';
 import { POOL_USES } from './scenarioFields';
 
 const ownLoad = group(

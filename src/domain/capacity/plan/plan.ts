@@ -1,5 +1,5 @@
-import { type Advice, adviceFor } from '../advice/advice';
 import { isProblems, type Problem } from '../../problem';
+import { type Advice, adviceFor } from '../advice/advice';
 import { reportShape } from './ensembleReport';
 import { evaluate, type Evaluation } from './evaluate';
 import type { PlanInput } from './inputFields';

@@ -1,6 +1,4 @@
 import * as l10n from '@vscode/l10n';
-import { GIB, MIB } from '../../numbers';
-import { presets } from '../../placement/presets';
 import {
   choice,
   count,
@@ -14,6 +12,8 @@ import {
   text,
   options,
 } from '../../fields/fields';
+import { GIB, MIB } from '../../numbers';
+import { presets } from '../../placement/presets';
 
 /** Less memory or disk than this is a number without its unit. */
 const LEAST_STORAGE = 16 * MIB;

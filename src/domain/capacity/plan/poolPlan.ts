@@ -1,16 +1,16 @@
 import * as l10n from '@vscode/l10n';
-import { HOURS_A_YEAR } from '../ensemble/availability';
-import { movedByModulo, movedByRing } from '../queueing/misconceptions';
+import { GIB, ms, percent, short } from '../../numbers';
 import { findPreset } from '../../placement/presets';
 import { isProblems, type Problem } from '../../problem';
+import { HOURS_A_YEAR } from '../ensemble/availability';
 import { cheapestPool, type Choice } from '../pool/instances';
 import { constraintName, hotShareOfServer, poolState, sizePool } from '../pool/sizing';
 import { capped, exactImbalance, type Spread, spreadOf } from '../pool/spread';
+import { movedByModulo, movedByRing } from '../queueing/misconceptions';
 import { EXACT } from '../result';
 import type { Demand } from '../scenarios/demand';
 import { type PlanInput, type PoolInput, poolUse } from './inputFields';
 import { about, AT_MOST, type Report } from './report';
-import { GIB, ms, percent, short } from '../../numbers';
 
 /** Sizes the pool that a use needs; undefined when it needs none. */
 export function choosePool(

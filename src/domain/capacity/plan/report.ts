@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { type Accuracy, EXACT, type Result } from '../result';
 import type { Unit } from '../../numbers';
+import { type Accuracy, EXACT, type Result } from '../result';
 import { inputOfGoal } from './goalInputs';
 import { wholeUp } from './rounding';
 

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { type Costs, readThroughput, type Shape, writeThroughput } from '../ensemble/throughput';
+import { percent, short } from '../../numbers';
 import { type Problem, problem } from '../../problem';
+import { type Costs, readThroughput, type Shape, writeThroughput } from '../ensemble/throughput';
 import { ensemble } from './ensembleFields';
 import { sentence } from './report';
-import { percent, short } from '../../numbers';
 
 interface Rates {
   readonly reads: number;

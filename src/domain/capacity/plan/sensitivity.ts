@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { bytes, ms, percent, short, type Unit } from '../../numbers';
 import { isProblems } from '../../problem';
 import { HEAP_SHARE } from '../ensemble/heap';
 import { constraintName, poolState } from '../pool/sizing';
@@ -6,7 +7,6 @@ import { hasBurst } from '../scenarios/load';
 import { evaluate, type Evaluation } from './evaluate';
 import type { PlanInput } from './inputFields';
 import { sentence } from './report';
-import { bytes, ms, percent, short, type Unit } from '../../numbers';
 
 export interface Figure {
   readonly name: string;

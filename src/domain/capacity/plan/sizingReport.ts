@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
+import { bytes, GIB, ms, short } from '../../numbers';
 import { HEAP_SHARE, memoryFor } from '../ensemble/heap';
 import type { ZooKeeperLoad } from '../scenarios/load';
 import type { EnsembleSizing } from './ensembleSizing';
 import type { EnsembleInput } from './inputFields';
-import { bytes, GIB, ms, short } from '../../numbers';
 import { about, type Report } from './report';
 
 /** Memory, disk, network, limits and timeouts. */

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
+import { longTime, short, type Unit, valueText } from '../../numbers';
 import type { Advice } from '../advice/advice';
 import type { Accuracy } from '../result';
-import { longTime, short, type Unit, valueText } from '../../numbers';
 import type { Plan } from './plan';
 import type { Goal } from './report';
 

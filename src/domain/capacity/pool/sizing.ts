@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { type Problem, problem } from '../../problem';
 import { percent, short } from '../../numbers';
+import { type Problem, problem } from '../../problem';
 import type { PoolInput } from '../plan/inputFields';
 import { fewest } from './fewest';
 import { type PoolServer, responseQuantiles } from './response';

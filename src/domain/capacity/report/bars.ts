@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
+import { percent, short, longTime } from '../../numbers';
 import { goalUses, needsOf } from '../charts/constraints';
 import { outagesByLayout } from '../charts/outages';
 import type { Evaluation } from '../plan/evaluate';
 import type { PlanInput } from '../plan/inputFields';
 import type { Plan } from '../plan/plan';
-import { percent, short, longTime } from '../../numbers';
-import type { ReportBars } from './types';
 import { goalValues, resultLabel } from '../words/resultText';
+import type { ReportBars } from './types';
 
 /** The pictures with bars, the pool first where there is one. */
 export function reportBars(input: PlanInput, planned: Evaluation, plan: Plan): ReportBars[] {

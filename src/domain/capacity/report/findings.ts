@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
+import { short } from '../../numbers';
 import type { Advice, Effort } from '../advice/advice';
 import type { Evaluation } from '../plan/evaluate';
 import type { Plan } from '../plan/plan';
-import { short } from '../../numbers';
 import type { Sensitivity } from '../plan/sensitivity';
 import { MISCONCEPTIONS } from '../queueing/misconceptions';
-import type { ReportAdvice, ReportCase, ReportMistake } from './types';
 import { figureText, resultLabel } from '../words/resultText';
+import type { ReportAdvice, ReportCase, ReportMistake } from './types';
 
 /** The cases of the sensitivity, each figure beside what it is as planned. */
 export function reportCases(plan: Plan): ReportCase[] {

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { isProblems, type Problem } from '../../problem';
 import { parsePlan } from '../plan/document';
 import { evaluate, type Evaluation } from '../plan/evaluate';
 import { inputOfGoal } from '../plan/goalInputs';
@@ -7,7 +8,12 @@ import { fieldAt, parsePath } from '../plan/paths';
 import { answerOf, planOf } from '../plan/plan';
 import type { Goal, PlanResult } from '../plan/report';
 import { accuracyText } from '../plan/text';
-import { isProblems, type Problem } from '../../problem';
+import { inputText, pathLabel } from '../words/inputText';
+import { figureText, goalValues, resultLabel } from '../words/resultText';
+import { reportBars } from './bars';
+import { reportCurves } from './curves';
+import { reportAdvice, reportCases, reportMistakes } from './findings';
+import { chainOf, groupsOf, headlineOf } from './groups';
 import type {
   ReportDetails,
   ReportFigure,
@@ -15,12 +21,6 @@ import type {
   ReportPlan,
   ReportProblems,
 } from './types';
-import { reportBars } from './bars';
-import { reportCurves } from './curves';
-import { reportAdvice, reportCases, reportMistakes } from './findings';
-import { figureText, goalValues, resultLabel } from '../words/resultText';
-import { inputText, pathLabel } from '../words/inputText';
-import { chainOf, groupsOf, headlineOf } from './groups';
 
 interface ReportContent {
   readonly title: string;

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { Field } from '../../fields/fields';
-import { fromVersion1 } from '../plan/fromVersion1';
-import { POOL_USES } from '../plan/scenarioFields';
 import { measureOf } from '../../fields/measures';
+import { parseQuantity } from '../../quantity';
+import { fromVersion1 } from '../plan/fromVersion1';
 import {
   fieldAt,
   type FieldPath,
@@ -12,12 +12,12 @@ import {
   pathText,
   valueAt,
 } from '../plan/paths';
-import { parseQuantity } from '../../quantity';
-import type { ReportInput, ReportSentences } from './types';
+import { POOL_USES } from '../plan/scenarioFields';
 import { choiceItems } from '../words/choices';
 import { inputText, labelOf, nameOf, pathLabel } from '../words/inputText';
 import { numberProblem, rangeText } from '../words/numbers';
 import { askedOf, placeOf, titleOf, USE_NAMES, type UseName } from '../words/uses';
+import type { ReportInput, ReportSentences } from './types';
 
 /** What was said in a plan, to change it in place, and what else can be said. `text` is JSON. */
 export function sentencesIn(text: string): ReportSentences {

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
+import { bytes, percent, short } from '../../numbers';
 import type { InputOf } from '../plan/inputFields';
 import { about } from '../plan/report';
-import { bytes, percent, short } from '../../numbers';
 import type { Constraint } from '../pool/sizing';
 import { zipfPopularity, zipfShare } from '../queueing/zipf';
 import { type Demand, storage } from './demand';

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
+import { bytes, percent, short } from '../../numbers';
+import { type Problem, problem } from '../../problem';
+import { MINUTES_A_YEAR } from '../ensemble/availability';
 import { atLeast, binomial } from '../ensemble/binomial';
 import { delayed, kthFastest, quantile } from '../ensemble/orderStatistic';
-import { MINUTES_A_YEAR } from '../ensemble/availability';
-import { type Problem, problem } from '../../problem';
 import type { InputOf } from '../plan/inputFields';
 import { about, type Report } from '../plan/report';
-import { bytes, percent, short } from '../../numbers';
 import { wholeUp } from '../plan/rounding';
 import type { Choice } from '../pool/instances';
 import { responseDistribution } from '../pool/response';

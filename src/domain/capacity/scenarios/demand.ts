@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
+import { bytes } from '../../numbers';
+import { type Report } from '../plan/report';
 import type { Choice, InstanceType } from '../pool/instances';
 import type { Constraint } from '../pool/sizing';
 import type { Spread } from '../pool/spread';
-import { type Report } from '../plan/report';
-import { bytes } from '../../numbers';
 import type { ZooKeeperLoad } from './load';
 
 /** What a use asks of the servers behind ZooKeeper, and of ZooKeeper. */

@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import { sum } from '../../math/arithmetic';
+import { percent, short } from '../../numbers';
+import { type Problem, problem } from '../../problem';
 import { maxChildren } from '../ensemble/limits';
-import { exactClosed, schweitzerClosed } from '../queueing/closedNetwork';
 import type { EnsembleInput, InputOf } from '../plan/inputFields';
 import { about, type Report } from '../plan/report';
-import { percent, short } from '../../numbers';
 import type { Choice } from '../pool/instances';
 import { poolState } from '../pool/sizing';
+import { exactClosed, schweitzerClosed } from '../queueing/closedNetwork';
 import { EXACT } from '../result';
-import { type Problem, problem } from '../../problem';
 import { copiesText, type Demand, EVENLY, replicas, storage } from './demand';
 import { NO_LOAD, type ZooKeeperLoad } from './load';
 

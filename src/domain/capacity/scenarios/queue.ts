@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { poissonManyServers } from '../queueing/manyServers';
+import { bytes, ms, short } from '../../numbers';
 import { isProblems, type Problem, problem } from '../../problem';
 import type { InputOf } from '../plan/inputFields';
 import { about } from '../plan/report';
-import { bytes, ms, short } from '../../numbers';
 import { fewest } from '../pool/fewest';
+import { poissonManyServers } from '../queueing/manyServers';
 import { copiesText, type Demand, EVENLY, replicas, storage } from './demand';
 import { NO_LOAD, type ZooKeeperLoad } from './load';
 

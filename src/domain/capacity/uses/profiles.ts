@@ -1,4 +1,3 @@
-import { NO_LOAD, type ZooKeeperLoad } from '../scenarios/load';
 import {
   type Fields,
   group,
@@ -7,6 +6,7 @@ import {
   type Optional,
   optional,
 } from '../../fields/fields';
+import { NO_LOAD, type ZooKeeperLoad } from '../scenarios/load';
 import { clickhouse } from './clickhouse';
 import { curator } from './curator';
 import { druid } from './druid';

@@ -1,7 +1,7 @@
-import { DISKS, HARDWARE } from '../ensemble/presets';
 import type { ChoiceField } from '../../fields/fields';
-import type { FieldPath } from '../plan/paths';
 import { presets } from '../../placement/presets';
+import { DISKS, HARDWARE } from '../ensemble/presets';
+import type { FieldPath } from '../plan/paths';
 
 interface Choice {
   readonly value: string;

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { Field } from '../../fields/fields';
 import { measureOf } from '../../fields/measures';
-import type { FieldPath } from '../plan/paths';
 import { formatQuantity } from '../../quantity';
+import type { FieldPath } from '../plan/paths';
 import { choiceItems } from './choices';
 import { INPUT_LABELS } from './inputLabels';
 import { titleOf, type UseName } from './uses';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
+import { percent, short, longTime, valueText } from '../../numbers';
 import { HOURS_A_YEAR } from '../ensemble/availability';
 import { type Goal } from '../plan/report';
-import { percent, short, longTime, valueText } from '../../numbers';
 import { goalTexts, isYearly, type TextOf } from '../plan/text';
 import { resultLabels } from './resultLabels';
 

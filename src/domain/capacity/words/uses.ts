@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { type Leaf, leavesOf, parsePath } from '../plan/paths';
 import { PLAN_FIELD } from '../plan/inputFields';
+import { type Leaf, leavesOf, parsePath } from '../plan/paths';
 
 const { uses, ownLoad, ensemble, pool } = PLAN_FIELD.fields;
 

@@ -1,13 +1,13 @@
 import { isPlannedAlone, type PlanFacts } from '../facts';
+import { isServerKey } from '../serverLine';
 import { oneLine } from '../text';
 import { cfgNumber, parseZooCfg, type ZooCfg } from '../zooCfgParse';
-import { isServerKey } from '../serverLine';
 import { diskKeys, ensembleKeys, leaderServes, limitKeys, timeoutKeys } from '../zooKeys';
-import { lintEntries } from './entries';
 import { isOneMachine, lintQuorum, lintServers, votersOf } from './ensemble';
+import { lintEntries } from './entries';
 import { type Finding, MOST_FINDINGS } from './finding';
-import { lintDevice, lintServer } from './server';
 import { setValue } from './fixes';
+import { lintDevice, lintServer } from './server';
 
 /** A plan that lies beside the file. */
 export interface NearbyPlan {

@@ -1,5 +1,5 @@
-import { textOf } from '../keyText';
 import { encodeUtf8 } from '../../textCoding';
+import { textOf } from '../keyText';
 import { murmur3 } from './murmur';
 
 const hashOf = (text: string): number => {

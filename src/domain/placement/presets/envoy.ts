@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { sumOf } from '../../math/arithmetic';
+import { problem, type Problem } from '../../problem';
+import { encodeUtf8 } from '../../textCoding';
+import { type Member } from '../division/points';
+import { Table } from '../division/table';
 import { remainder } from '../hashes/limbs';
 import { murmur2x64 } from '../hashes/murmur64';
 import { xxHash64 } from '../hashes/xxHash64';
-import { type Member } from '../division/points';
-import { Table } from '../division/table';
-import { encodeUtf8 } from '../../textCoding';
-import { problem, type Problem } from '../../problem';
 import { scaledPoints } from './counts';
 import { XXH64 } from './hashNames';
 import { choice, number, text, whole } from './options';

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { crc32Memcached, crc32Update } from '../hashes/crc';
-import { Table } from '../division/table';
-import type { Member, PointRules } from '../division/points';
-import { isUp } from '../members';
 import { encodeUtf8 } from '../../textCoding';
+import type { Member, PointRules } from '../division/points';
+import { Table } from '../division/table';
+import { crc32Memcached, crc32Update } from '../hashes/crc';
+import { isUp } from '../members';
 import { perWeight } from './counts';
 import { CRC32 } from './hashNames';
 import { weightedCells } from './ringRules';

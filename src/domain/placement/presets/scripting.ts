@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { md5Words } from '../hashes/md5';
 import type { Limbs } from '../hashes/limbs';
+import { md5Words } from '../hashes/md5';
 import { doublePoints, integerPoints, perWeight } from './counts';
 import { MD5 } from './hashNames';
 import { md5Ring } from './ringRules';

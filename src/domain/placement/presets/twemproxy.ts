@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { Table } from '../division/table';
-import type { Member } from '../division/points';
-import type { Options, Server } from '../types';
 import { encodeUtf8 } from '../../textCoding';
+import type { Member } from '../division/points';
+import { Table } from '../division/table';
+import type { Options, Server } from '../types';
 import { float32Points } from './counts';
 import { MD5, twemproxyHashes } from './hashNames';
 import { choice, ofKeys, text } from './options';

@@ -1,6 +1,6 @@
-import { md5Words } from '../hashes/md5';
-import type { Member, Sink } from '../division/points';
 import { encodeUtf8 } from '../../textCoding';
+import type { Member, Sink } from '../division/points';
+import { md5Words } from '../hashes/md5';
 import type { Hash32, Hash64 } from './rules';
 
 /**

@@ -1,11 +1,11 @@
-import { childPath, type ZPath } from '../../../domain/znode/path';
+import type { Random } from '../../../base/random';
 import { decodeUtf8, encodeUtf8 } from '../../../domain/textCoding';
+import { childPath, type ZPath } from '../../../domain/znode/path';
 import type { SampleClient } from '../client';
 import { FEATURE_FLAGS, RATE_LIMITS } from '../data/configs';
 import { QUEUE, queuedMail } from '../data/coordination';
 import { BROKER_IDS, CONTROLLER, CONTROLLER_EPOCH } from '../data/kafka';
 import type { Population } from './population';
-import type { Random } from '../../../base/random';
 import { tryToControl } from './roles';
 
 /** Longer, and consumers catch up. */

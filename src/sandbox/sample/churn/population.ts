@@ -1,5 +1,5 @@
-import type { NewClient, SampleClient } from '../client';
 import type { Random } from '../../../base/random';
+import type { NewClient, SampleClient } from '../client';
 import type { Role } from './roles';
 
 /** Of each group, whatever happens. */

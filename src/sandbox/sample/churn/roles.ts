@@ -1,14 +1,14 @@
+import type { Random } from '../../../base/random';
+import { encodeUtf8 } from '../../../domain/textCoding';
 import type { ZPath } from '../../../domain/znode/path';
 import { childPath } from '../../../domain/znode/path';
-import { encodeUtf8 } from '../../../domain/textCoding';
-import type { SampleClient, SampleMode } from '../client';
 import { ZkError } from '../../../zk/errors';
+import type { SampleClient, SampleMode } from '../client';
 import { ELECTION, LATCH, LOCK, READ_WRITE_LOCK } from '../data/coordination';
 import { curatorInstance, INVENTORY } from '../data/curator';
 import { ORDER_PROVIDERS, providerName } from '../data/dubbo';
 import { BROKER_IDS, brokerRegistration, CONTROLLER, controllerData } from '../data/kafka';
 import { serversetMember, TIMELINE } from '../data/serverset';
-import type { Random } from '../../../base/random';
 
 /** A program of the sample: what it registers in its session. */
 export interface Role {

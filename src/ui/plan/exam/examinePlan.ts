@@ -13,8 +13,8 @@ import { plainText } from '../../plainText';
 import { choosePlan } from '../../planUri';
 import { notifiedWork } from '../../work';
 import { measuredItems } from '../live/measuredItems';
-import { choosePlace, examineSession, type LiveExamFeature } from './examineSession';
 import { applyMeasured, readPlanText, showPlan } from '../live/planDocument';
+import { choosePlace, examineSession, type LiveExamFeature } from './examineSession';
 
 export interface ExamFeature extends LiveExamFeature {
   readonly extensionUri: vscode.Uri;

@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { inEnglish } from '../../../domain/language';
 import { calibrate, calibrationText } from '../../../domain/live/calibrate';
 import { shortResidual } from '../../../domain/live/residuals';
-import { inEnglish } from '../../../domain/language';
 import { pickSome } from '../../pickSome';
 import { choosePlan } from '../../planUri';
-import type { LivePorts } from './registerLivePlans';
-import { measureFor } from './measureFor';
 import { measuredItems } from './measuredItems';
+import { measureFor } from './measureFor';
 import { applyMeasured, readPlanText, showPlan } from './planDocument';
+import type { LivePorts } from './registerLivePlans';
 
 /**
  * *Calibrate Plan from Live Ensemble*: shows how far the model is from what servers say, then takes

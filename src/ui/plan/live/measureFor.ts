@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { ENOUGH_SECONDS } from '../../../domain/live/observation';
+import { measure, type Measurement } from '../../../zk/ensemble/measure';
 import type { EnsembleSampler } from '../../../zk/ensemble/sampler';
 import { chooseSession } from '../../chooseSession';
 import { connectionOf } from '../../place';
 import { notifiedWork } from '../../work';
 import type { LivePorts } from './registerLivePlans';
-import { measure, type Measurement } from '../../../zk/ensemble/measure';
 
 export interface MeasureOptions<T> {
   readonly title: string;

@@ -1,8 +1,8 @@
-import * as l10n from '@vscode/l10n';
 import { dirname } from 'node:path';
+import * as l10n from '@vscode/l10n';
+import type { CommandLine, Installation } from '../../../zk/local/programs';
 import type { PickItem, UserInput } from '../../userInput';
 import type { ComposeCheck } from './composeCheck';
-import type { CommandLine, Installation } from '../../../zk/local/programs';
 import type { LocalServer, SetupProblem } from './setup';
 
 /** A process to be seen in a terminal. */

@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import { dirname, isAbsolute, relative } from 'node:path';
 import { promisify } from 'node:util';
 import { leavesFolder } from '../../../domain/config/inside';
-import { realPathOf } from '../../workspaceFiles';
 import type { CommandLine } from '../../../zk/local/programs';
+import { realPathOf } from '../../workspaceFiles';
 
 const execute = promisify(execFile);
 const LIMIT_MS = 20_000;

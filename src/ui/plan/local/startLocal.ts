@@ -1,9 +1,9 @@
-import * as l10n from '@vscode/l10n';
-import { setTimeout } from 'node:timers/promises';
 import { dirname, resolve } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import * as l10n from '@vscode/l10n';
 import { abortable } from '../../../base/async';
-import { countTogether, type LocalServerStatus } from '../../../zk/local/serverStatus';
 import type { ServerEntry } from '../../../domain/config/serverLine';
+import { countTogether, type LocalServerStatus } from '../../../zk/local/serverStatus';
 import { Cancelled } from '../../userInput';
 import type { Work } from '../../work';
 import { realPathOf } from '../../workspaceFiles';

@@ -7,9 +7,9 @@ import {
   examSummary,
   machineText,
 } from '../../../domain/capacity/exam/examText';
+import type { ReportCurves } from '../../../domain/capacity/report/types';
 import { valueText } from '../../../domain/numbers';
 import { isProblems } from '../../../domain/problem';
-import type { ReportCurves } from '../../../domain/capacity/report/types';
 import type { ReportExam } from '../../../protocol/report';
 import { plainText } from '../../plainText';
 import { describeMinute } from '../../relativeTime';

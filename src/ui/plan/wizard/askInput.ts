@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
-import { measureOf } from '../../../domain/fields/measures';
 import type { Leaf } from '../../../domain/capacity/plan/paths';
-import { parseQuantity } from '../../../domain/quantity';
-import type { Question } from '../../userInput';
 import { choiceItems } from '../../../domain/capacity/words/choices';
-import { currentValue, originOf, type PlanWizard } from './draft';
 import { inputText, nameOf } from '../../../domain/capacity/words/inputText';
 import { numberProblem, rangeText, typicalText } from '../../../domain/capacity/words/numbers';
+import { measureOf } from '../../../domain/fields/measures';
+import { parseQuantity } from '../../../domain/quantity';
+import type { Question } from '../../userInput';
+import { currentValue, originOf, type PlanWizard } from './draft';
 
 /** Asks for an input and gives its value. */
 export async function askInput(

@@ -10,12 +10,12 @@ import {
   valueAt,
   withValueAt,
 } from '../../../domain/capacity/plan/paths';
+import { askedOf, titleOf, type UseName, ZONES } from '../../../domain/capacity/words/uses';
 import type { Field } from '../../../domain/fields/fields';
 import { readField } from '../../../domain/fields/readField';
 import { isProblems, type Problem } from '../../../domain/problem';
 import type { Memento } from '../../memento';
 import type { UserInput } from '../../userInput';
-import { askedOf, titleOf, type UseName, ZONES } from '../../../domain/capacity/words/uses';
 
 /** The inputs of a plan document as far as they are given. */
 export type PlanInputs = Readonly<Record<string, unknown>>;

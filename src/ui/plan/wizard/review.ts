@@ -9,13 +9,13 @@ import {
 } from '../../../domain/capacity/plan/paths';
 import { plan, type Plan } from '../../../domain/capacity/plan/plan';
 import type { Goal } from '../../../domain/capacity/plan/report';
-import { isProblems, type Problem } from '../../../domain/problem';
+import { inputText, pathLabel } from '../../../domain/capacity/words/inputText';
 import { goalValues, resultLabel } from '../../../domain/capacity/words/resultText';
+import { askedOf, USE_NAMES } from '../../../domain/capacity/words/uses';
+import { isProblems, type Problem } from '../../../domain/problem';
 import { type PickItem, type Question, WentBack } from '../../userInput';
 import { askInput } from './askInput';
 import { askedLeaves, keepAnswer, type PlanWizard, readInputs, withUse } from './draft';
-import { inputText, pathLabel } from '../../../domain/capacity/words/inputText';
-import { askedOf, USE_NAMES } from '../../../domain/capacity/words/uses';
 import { useQuestion } from './wizard';
 
 type Choice = 'create' | 'use' | Leaf;

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { DOCUMENT_VERSION } from '../../../domain/capacity/plan/document';
 import { pathText, valueAt } from '../../../domain/capacity/plan/paths';
+import { titleOf, USE_NAMES, type UseName } from '../../../domain/capacity/words/uses';
 import { isProblems } from '../../../domain/problem';
 import { type PickItem, type Question, runSteps, type Step } from '../../userInput';
 import { askInput } from './askInput';
@@ -18,7 +19,6 @@ import {
 import { askFileName, askFolder } from './fileName';
 import { askReview } from './review';
 import { askStart } from './start';
-import { titleOf, USE_NAMES, type UseName } from '../../../domain/capacity/words/uses';
 
 /** What a wizard ends with: a document and where it goes. */
 export interface WizardPlan {
