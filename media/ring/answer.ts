@@ -88,7 +88,7 @@ export function reasonOf(
   { fullest }: Parts,
   keys: KeySummary | undefined,
 ): string {
-  if (after) return after.needless ? `${after.needless.cause} ${after.needless.fix}` : '';
+  if (after) return after.needless ? `${after.needless.cause} ${after.needless.cure}` : '';
   if (!now || fullest?.level !== 'over') return '';
   const { index, server, fair, ratio } = fullest;
   const space = server.share / fair;

@@ -135,7 +135,8 @@ export function znodePath(text: string): ZPath {
 
 export function pacerOf({ rate }: Pick<EnsembleValues, 'rate'>): Pacer {
   const perSecond = rate === 'unlimited' ? undefined : (parseQuantity(rate, PER_SECOND) ?? 0);
-  if (perSecond !== undefined && perSecond <= 0) {
+  // `100m` reads as 100 million, but was hardly meant to lift the limit.
+  if (perSecond !== undefined && (perSecond <= 0 || perSecond >= 1e6)) {
     throw new UsageError(l10n.t('--rate takes a number of znodes per second, or "unlimited"'));
   }
   return new Pacer({ perSecond });

@@ -73,7 +73,7 @@ function textOf({ moved, error, needless, keyCount, servers }: Report): string {
   const lines = [
     error > 0 ? `moved\t${moved.toFixed(6)}\t+-${error.toFixed(6)}` : `moved\t${moved.toFixed(6)}`,
     ...(needless
-      ? [`needlessly\t${needless.share.toFixed(6)}\t${needless.cause} ${needless.fix}`]
+      ? [`needlessly\t${needless.share.toFixed(6)}\t${needless.cause} ${needless.cure}`]
       : []),
     ...(keyCount ? [`moved keys\t${keyCount.movedKeys}\tof ${keyCount.keys}`] : []),
     'server\tgains\tloses',
@@ -88,7 +88,7 @@ function markdownOf({ moved, needless, keyCount, servers }: Report): string {
   const lines = [
     `**${fixedPercent(moved)} of all keys move${needless ? `, ${fixedPercent(needless.share)} unnecessarily` : ''}.**`,
     ...(keyCount ? [`That is ${keyCount.movedKeys} of ${keyCount.keys} keys.`] : []),
-    ...(needless ? ['', plain(`${needless.cause} ${needless.fix}`)] : []),
+    ...(needless ? ['', plain(`${needless.cause} ${needless.cure}`)] : []),
     ...(rows.length > 0 ? ['', '| server | gains | loses |', '| --- | ---: | ---: |'] : []),
     ...rows.map(
       ({ name, gains, loses }) =>

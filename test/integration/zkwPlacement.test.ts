@@ -342,7 +342,11 @@ describe('zkw refuses', () => {
     [['place', ...hashring, '@none'], 1, /none: servers: Specify at least one server/],
     [['place', ...hashring, '@twice'], 1, /twice: servers\[2\]: a:1 is listed twice/],
     [['place', ...hashring, '@zero'], 1, /zero: servers: .* weight 0/],
-    [['place', ...hashring, '@negative'], 1, /negative: servers\[1\]\.weight: .* 0 or more/],
+    [
+      ['place', ...hashring, '@negative'],
+      1,
+      /negative: servers\[1\]\.weight is -[\d.]+\. Expected: .* at least 0/,
+    ],
     [['place', ...hashring, '@misspelt'], 1, /misspelt: servers\[0\]\.wieght is not recognized/],
     [['place', ...hashring, '@broken'], 1, /broken is not valid JSON/],
     [['place', ...hashring, '@escape'], 1, /escape: servers\[1\] has a control character/],

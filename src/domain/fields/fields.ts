@@ -41,12 +41,14 @@ export interface TextField extends BaseField {
   readonly kind: 'text';
   /** In UTF-16 units. */
   readonly most: number;
+  /** The empty string is refused. */
+  readonly isFilled?: true;
   readonly default?: string;
 }
 
-/** Names and values of any kind, such as options of a placement preset. */
-export interface OptionsField extends BaseField {
-  readonly kind: 'options';
+/** A string, a number, true or false. */
+export interface ScalarField extends BaseField {
+  readonly kind: 'scalar';
 }
 
 /** A JSON array, or with `map` an object with any names; either is empty when it is left out. */
@@ -81,14 +83,12 @@ export type Field =
   | ChoiceField
   | FlagField
   | TextField
-  | OptionsField
+  | ScalarField
   | CollectionField<'list' | 'map', Field>
   | GroupField
   | OneOfField;
 
 export type Optional<F> = F & { readonly isOptional: true };
-
-export type OptionValues = Readonly<Record<string, string | number | boolean>>;
 
 /** The value that a field describes, with all defaults filled in. */
 export type ValueOf<F> = F extends NumberField
@@ -99,8 +99,8 @@ export type ValueOf<F> = F extends NumberField
       ? boolean
       : F extends TextField
         ? string
-        : F extends OptionsField
-          ? OptionValues
+        : F extends ScalarField
+          ? string | number | boolean
           : F extends CollectionField<'list', infer I>
             ? readonly ValueOf<I>[]
             : F extends CollectionField<'map', infer I>
@@ -118,7 +118,7 @@ export type GroupOf<G> = { readonly [K in Exclude<keyof G, OptionalNames<G>>]: V
 };
 
 /** More entries than any real plan has are refused. */
-export const MAX_ENTRIES = 1000;
+const MAX_ENTRIES = 1000;
 export const MAX_TEXT = 200;
 
 type Range = { readonly least?: number; readonly most?: number } & Pick<
@@ -168,7 +168,7 @@ export const flag = (help: string, value?: boolean): FlagField => ({
 
 export const text = (
   help: string,
-  more: Partial<Pick<TextField, 'most' | 'default' | 'rule'>> = {},
+  more: Partial<Pick<TextField, 'most' | 'isFilled' | 'default' | 'rule'>> = {},
 ): TextField => ({ kind: 'text', help, most: MAX_TEXT, ...more });
 
 export const choice = <const V extends string>(
@@ -182,8 +182,6 @@ export const choice = <const V extends string>(
   ...(value === undefined ? {} : { default: value }),
 });
 
-export const options = (help: string): OptionsField => ({ kind: 'options', help });
-
 const collection =
   <K>(kind: K) =>
   <F extends Field>(
@@ -194,6 +192,9 @@ const collection =
 
 export const list = collection('list' as const);
 export const map = collection('map' as const);
+
+/** Names with simple values, such as the options of a placement preset. */
+export const options = (help: string) => map<ScalarField>(help, { kind: 'scalar', help: '' });
 
 export const group = <F extends Fields>(
   help: string,
@@ -214,7 +215,7 @@ export const optional = <F extends Field>(field: F): Optional<F> => ({
 
 /** Whether a document must have the field. A group may be left out when everything in it may. */
 export function isRequired(field: Field): boolean {
-  if (field.isOptional || 'default' in field || field.kind === 'options') return false;
+  if (field.isOptional || 'default' in field) return false;
   if ('least' in field) return field.least > 0;
   return field.kind !== 'group' || Object.values(field.fields).some(isRequired);
 }

@@ -1,4 +1,4 @@
-import { ABOVE_ZERO, type Field, type Fields, isRequired, MAX_ENTRIES } from './fields';
+import { ABOVE_ZERO, type Field, type Fields, isRequired } from './fields';
 
 export type Schema = Readonly<Record<string, unknown>>;
 
@@ -19,14 +19,14 @@ function constraintsOf(field: Field): Schema {
     case 'flag':
       return { type: 'boolean', ...defaultOf(field) };
     case 'text':
-      return { type: 'string', maxLength: field.most, ...defaultOf(field) };
-    case 'options':
       return {
-        type: 'object',
-        maxProperties: MAX_ENTRIES,
-        additionalProperties: { type: ['string', 'number', 'boolean'] },
-        default: {},
+        type: 'string',
+        ...(field.isFilled && { minLength: 1 }),
+        maxLength: field.most,
+        ...defaultOf(field),
       };
+    case 'scalar':
+      return { type: ['string', 'number', 'boolean'] };
     case 'list': {
       const { item, least, most } = field;
       return { type: 'array', items: schemaOf(item), minItems: least, maxItems: most };

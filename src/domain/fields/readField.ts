@@ -9,7 +9,6 @@ import {
   type GroupField,
   HUGE,
   isRequired,
-  MAX_ENTRIES,
   MAX_TEXT,
   type NumberField,
   type OneOfField,
@@ -58,8 +57,16 @@ class Reader {
   read(field: Field, value: unknown, where: string): unknown {
     if (!fits(field, value)) return this.wrong(field, value, where);
     if ('item' in field) return this.collection(field, value as JsonObject, where);
-    const group = field.kind === 'oneOf' ? variantOf(field, value) : field;
-    return group?.kind === 'group' ? this.group(group, value as JsonObject, where) : value;
+    if (field.kind === 'group') return this.group(field, value as JsonObject, where);
+    return field.kind === 'oneOf' ? this.oneOf(field, value as JsonObject, where) : value;
+  }
+
+  /** The field that tells the variants apart has no default to fall back on. */
+  private oneOf(field: OneOfField, value: JsonObject, where: string): unknown {
+    const variant = variantOf(field, value);
+    const [name = '', first] = Object.entries(variant?.fields ?? {})[0] ?? [];
+    const read = variant && this.group(variant, value, where);
+    return first && fits(first, value[name]) ? read : undefined;
   }
 
   private collection(
@@ -84,7 +91,7 @@ class Reader {
     const others = allowsOthers
       ? []
       : Object.keys(value).filter((one) => !Object.hasOwn(fields, one));
-    for (const name of others.slice(0, MAX_PROBLEMS)) {
+    for (const name of others.slice(0, MAX_PROBLEMS - this.problems.length)) {
       const known = nearestName(name, Object.keys(fields)) ?? '';
       const at = inside(where, name);
       this.report(
@@ -145,10 +152,10 @@ function fits(field: Field, value: unknown): boolean {
     case 'flag':
       return typeof value === 'boolean';
     case 'text':
+      if (field.isFilled && value === '') return false;
       return typeof value === 'string' && value.length <= field.most;
-    case 'options':
-      if (!isObject(value) || Object.keys(value).length > MAX_ENTRIES) return false;
-      return Object.values(value).every((one) => OPTION_TYPES.has(typeof one));
+    case 'scalar':
+      return ['string', 'number', 'boolean'].includes(typeof value);
     case 'list':
       return Array.isArray(value) && value.length >= field.least;
     case 'map':
@@ -158,8 +165,6 @@ function fits(field: Field, value: unknown): boolean {
       return variantOf(field, value) !== undefined;
   }
 }
-
-const OPTION_TYPES = new Set(['string', 'number', 'boolean']);
 
 const firstNameOf = ({ fields }: GroupField): string => Object.keys(fields)[0] ?? '';
 
@@ -176,9 +181,11 @@ function expectedOf(field: Field, where: string): string {
     case 'flag':
       return l10n.t('true or false');
     case 'text':
-      return l10n.t('a string of up to {0} characters', field.most);
-    case 'options':
-      return l10n.t('an object with strings, numbers, true or false');
+      return field.isFilled
+        ? l10n.t('a string of 1 to {0} characters', field.most)
+        : l10n.t('a string of up to {0} characters', field.most);
+    case 'scalar':
+      return l10n.t('a string, a number, true or false');
     case 'list':
       return l10n.t('a list with {0} to {1} entries', field.least, field.most);
     case 'map':

@@ -9,11 +9,11 @@ import { hashedName, plainAddress } from './presets/twemproxy';
 import { sameServers } from './sameServers';
 import type { Placement, Server } from './types';
 
-/** What of a movement could be spared: its part of the hash space, 0 to 1, why it moves, and the fix. */
+/** What of a movement could be spared: its part of the hash space, 0 to 1, why it moves, and the cure. */
 export interface Needless {
   readonly share: number;
   readonly cause: string;
-  readonly fix: string;
+  readonly cure: string;
 }
 
 type NeedlessMoveFix = Omit<Needless, 'share'> & {
@@ -38,12 +38,12 @@ export function needlessMovement(
   moved: number,
 ): Needless | undefined {
   if (before.preset.id !== after.preset.id) return undefined;
-  const fixes = [keptIds, keptSize, keptNames, consistent].flatMap(
-    (fix) => fix(before, after) ?? [],
+  const cures = [keptIds, keptSize, keptNames, consistent].flatMap(
+    (cure) => cure(before, after) ?? [],
   );
-  const [best] = fixes.sort((a, b) => a.moved - b.moved);
+  const [best] = cures.sort((a, b) => a.moved - b.moved);
   if (best === undefined || moved - best.moved < LEAST) return undefined;
-  return { share: moved - best.moved, cause: best.cause, fix: best.fix };
+  return { share: moved - best.moved, cause: best.cause, cure: best.cure };
 }
 
 function keptIds(before: Placement, after: Placement): NeedlessMoveFix | undefined {
@@ -57,7 +57,7 @@ function keptIds(before: Placement, after: Placement): NeedlessMoveFix | undefin
     cause: l10n.t(
       'HAProxy hashes server ids, and numbers servers without an id by their position.',
     ),
-    fix: l10n.t('Specify the ids they had before: {0}.', listed(ids)),
+    cure: l10n.t('Specify the ids they had before: {0}.', listed(ids)),
   };
 }
 
@@ -77,7 +77,7 @@ function keptSize(before: Placement, after: Placement): NeedlessMoveFix | undefi
       'All servers share {0}, so each gets different points when the number of servers changes.',
       name,
     ),
-    fix: l10n.t('Change {0} to {1} at the same time.', name, fitting),
+    cure: l10n.t('Change {0} to {1} at the same time.', name, fitting),
   };
 }
 
@@ -109,7 +109,7 @@ function keptNames(before: Placement, after: Placement): NeedlessMoveFix | undef
   return {
     moved: movement(before, named).moved + taken,
     cause: l10n.t('twemproxy hashes the address of a server that has no name.'),
-    fix: l10n.t('Give new servers the names of those that they replace: {0}.', listed(lines)),
+    cure: l10n.t('Give new servers the names of those that they replace: {0}.', listed(lines)),
   };
 }
 
@@ -121,7 +121,7 @@ function consistent(before: Placement, after: Placement): NeedlessMoveFix | unde
   return {
     moved: movement(from, to).moved,
     cause: l10n.t('{0} redistributes all keys when servers change.', after.preset.title),
-    fix: l10n.t('Use {0}: nearly all keys move once, but few after that.', preset.title),
+    cure: l10n.t('Use {0}: nearly all keys move once, but few after that.', preset.title),
   };
 }
 

@@ -22,12 +22,8 @@ export const MAX_SERVERS = 2_000;
 export const MAX_LISTED_KEYS = 10_000;
 export const MAX_REPLICAS = 10;
 
-const FILLED = {
-  fits: (value: unknown) => value !== '',
-  expected: l10n.t('a string of 1 to {0} characters', 4096),
-};
 const string = (help = '') => text(help, { most: 4096 });
-const filled = (help = '') => ({ ...string(help), rule: FILLED });
+const filled = (help = '') => text(help, { most: 4096, isFilled: true });
 const strings = (help: string) => list(help, string(), { most: MAX_SERVERS });
 
 /** Only the form of a server. Its values are checked against the preset when that gets them. */

@@ -30,7 +30,7 @@ const CHARSET = {
 export const RULE_FIELD = group(
   '',
   {
-    pattern: text('', { most: 1000 }),
+    pattern: text('', { most: 1000, isFilled: true }),
     chain: optional(list('', choice('', STEPS), { most: 8 })),
     charset: optional(text('', { rule: CHARSET })),
     language: optional(text('')),

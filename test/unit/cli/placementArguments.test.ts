@@ -109,6 +109,10 @@ describe('the other arguments', () => {
     expect(pacerOf({ rate })).toMatchObject({ perSecond });
   });
 
+  it('do not read 100m as a hundred million znodes per second', () => {
+    expect(() => pacerOf({ rate: '100m' })).toThrow(UsageError);
+  });
+
   it.each(['0', '-1', 'soon', '5 GB'])('take %s as no time and no rate', (text) => {
     expect(() => accessTo('zk:2181', { rate: '1', timeout: text })).toThrow(UsageError);
     expect(() => pacerOf({ rate: text })).toThrow(UsageError);

@@ -100,7 +100,7 @@ describe('HAProxy without ids', () => {
     const needless = needlessMovement(now, after, moved);
     expect(moved - (needless?.share ?? 0)).toBeCloseTo(lost, 9);
     expect(needless?.share).toBeGreaterThan(0.2);
-    expect(needless?.fix).toContain('alpha id 1, gamma id 3, delta id 4');
+    expect(needless?.cure).toContain('alpha id 1, gamma id 3, delta id 4');
   });
 
   it('gets a pool with names and ids as they were', () => {

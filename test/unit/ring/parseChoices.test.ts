@@ -28,7 +28,8 @@ describe('choices of a ring', () => {
   });
 
   it('are none without members', () => {
-    for (const value of [undefined, 1, [], {}, { members: { connection: 'a', path: 'b/' } }]) {
+    const wrong = [{ connection: 'a', path: 'b/' }, { servers: { 'a:1': {} } }];
+    for (const value of [undefined, 1, [], {}, ...wrong.map((members) => ({ members }))]) {
       expect(parseChoices(value).choices).toBeUndefined();
       expect(parseChoices(value).problems).toHaveLength(1);
     }
@@ -37,7 +38,7 @@ describe('choices of a ring', () => {
   it('leave out what is odd, and say so', () => {
     const { choices, problems } = parseChoices({
       members: { servers: [{ address: 'a:1' }, { address: 1 }, 'x'] },
-      options: { hash: {} },
+      options: { hash: {}, points: 40 },
       keys: { other: 1 },
       replicas: 0,
       rates: { arrivals: -1 },
@@ -46,13 +47,13 @@ describe('choices of a ring', () => {
     });
     expect(choices).toEqual({
       members: { servers: [{ address: 'a:1' }] },
-      options: {},
+      options: { points: 40 },
       whatIf: { removed: ['b:1'], added: [] },
     });
     expect(problems.map(({ where }) => where)).toEqual([
       'members.servers[1].address',
       'members.servers[2]',
-      'options',
+      'options.hash',
       'replicas',
       'keys',
       'rates.arrivals',

@@ -43,6 +43,7 @@ describe('rules', () => {
       null,
       { pattern: '/d', chain: Array<string>(9).fill('gzip') },
       { pattern: '/e' },
+      { pattern: '' },
     ]);
     expect(rules).toEqual([
       { pattern: '/a', chain: ['base64', 'gzip'], charset: 'iso-8859-1', language: 'json' },
@@ -51,9 +52,10 @@ describe('rules', () => {
     expect(problems).toEqual([
       `values.decoders[1].chain[0] is "rot13". Expected: one of ${STEPS.join(', ')}.`,
       'values.decoders[2].charset is "ebcdic". Expected: an encoding such as utf-8 or gb18030.',
-      'values.decoders[3].pattern is missing. Expected: a string of up to 1000 characters.',
+      'values.decoders[3].pattern is missing. Expected: a string of 1 to 1000 characters.',
       'values.decoders[4] is null. Expected: an object.',
       'values.decoders[5].chain has more entries than the limit of 8.',
+      'values.decoders[7].pattern is "". Expected: a string of 1 to 1000 characters.',
     ]);
     expect(parseRules('nonsense')).toEqual({ rules: [], problems: [] });
   });

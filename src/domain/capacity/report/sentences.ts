@@ -37,7 +37,7 @@ export function sentencesIn(text: string): ReportSentences {
     const isHere = path[0] === 'ensemble' || isSet(path.slice(0, -1));
     const isOfPool = hasPool && (path[0] === 'pool' || path[0] === 'coordination');
     // Options and lists are for the text, but for the first kind of server.
-    const isTyped = (field.kind !== 'options' && field.kind !== 'list') || path[1] === SERVERS[1];
+    const isTyped = (field.kind !== 'map' && field.kind !== 'list') || path[1] === SERVERS[1];
     return !isSet(path) && (isHere || isOfPool) && isTyped;
   });
   const uses = USE_NAMES.filter((use) => !isSet(placeOf(use)));
@@ -119,7 +119,7 @@ export function valueOf(
   const field = fieldAt(path);
   const text = String(typed).trim();
   // Options are shown as an empty text, whatever they are.
-  if (text === '' && field?.kind !== 'options') return {};
+  if (text === '' && field?.kind !== 'map') return {};
   switch (field?.kind) {
     case 'number': {
       if (typeof typed === 'number') return { value: typed };
