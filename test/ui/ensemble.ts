@@ -193,7 +193,7 @@ export const ensembles = (scene: () => Scene) =>
       });
       const found = await workbench.notifications.find(/has \d+ differences from the plan/);
       // The third server refuses to tell its part of the load.
-      expect(await found.innerText()).toMatch(/\d+ unknown\)\. Headroom: unknown: 1 of 3 servers/);
+      expect(await found.innerText()).toMatch(/\d+ unknown\)\. Headroom: unknown \(1 of 3 servers/);
       await workbench.notifications.clear();
       const name = /^Set ownLoad\.writesPerSecond to ([\d.]+) \(measured\)$/;
       const take = workbench.webview().getByRole('button', { name });

@@ -299,7 +299,7 @@ describe('headroom', () => {
     const summary = (found: Drift) => driftSummary('Local', found);
     const refused = { reads: undefined, silent: 3, writeMs: undefined, fsyncMs: undefined };
     expect(summary(drift({ ...refused, voters: 3 }))).toMatch(
-      /^Local matches the plan, based on what its servers report \(\d+ unknown\)\. Headroom: unknown \(no server reports its reads\.$/,
+      /^Local matches the plan, based on what its servers report \(\d+ unknown\)\. Headroom: unknown \(no server reports its reads\)\.$/,
     );
     expect(summary(drift({ writes: 900 }))).toMatch(
       /^Local has 1 difference from the plan \(10 unknown\)\. Headroom: \d/,
