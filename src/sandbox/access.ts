@@ -110,5 +110,5 @@ function same(a: AclEntry, b: AclEntry): boolean {
 }
 
 function invalidAcl(): ZkError {
-  return new ZkError('InvalidAcl', 'the ACL is empty or has an entry that means nobody');
+  return new ZkError('InvalidAcl', 'the ACL is empty or has an entry that matches no identity');
 }

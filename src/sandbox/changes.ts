@@ -45,7 +45,7 @@ export function readChange(opCode: number, r: JuteReader): Change {
       };
     }
     default:
-      throw new ZkError('MarshallingError', `operation ${opCode} is no change`);
+      throw new ZkError('MarshallingError', `operation ${opCode} is not a write`);
   }
 }
 

@@ -198,7 +198,7 @@ export class Connection implements Client {
     }
     try {
       if (this.host.owner && !this.known.includes(SUPERUSER)) {
-        throw new ZkError('NoAuth', 'served to its owner alone');
+        throw new ZkError('NoAuth', 'only the owner has access');
       }
       const write = handle(db, this, r);
       this.message((w) => {

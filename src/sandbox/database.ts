@@ -77,7 +77,7 @@ export class Database {
    * `NotReadOnly` when it shows the past.
    */
   commit<T>(change: (tx: Transaction) => T): T {
-    if (this.isPast) throw new ZkError('NotReadOnly', 'what was cannot be changed');
+    if (this.isPast) throw new ZkError('NotReadOnly', 'a past state cannot be changed');
     const tx = new Transaction(++this.last, this.now());
     let result: T;
     try {

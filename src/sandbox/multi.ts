@@ -115,5 +115,8 @@ function codeOf(error: unknown): number {
 }
 
 function notAStep(opCode: number): ZkError {
-  return new ZkError('MarshallingError', `${opCode} is no step of such a request`);
+  return new ZkError(
+    'MarshallingError',
+    `operation ${opCode} is not allowed in this multi request`,
+  );
 }

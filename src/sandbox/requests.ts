@@ -61,7 +61,7 @@ function commit(db: Database, client: Client, made: Change): WriteReply {
 
 function exists(db: Database, client: Client, r: JuteReader): WriteReply {
   const [path, watch] = [r.string(), r.bool()];
-  if (path.includes('\0')) throw new ZkError('BadArguments', 'a path holds no NUL');
+  if (path.includes('\0')) throw new ZkError('BadArguments', 'a path must not contain NUL');
   if (watch) db.watches.data.add(path, client, 'oneShot');
   const stat = statOf(nodeAt(db.tree, path));
   return (w) => writeStat(w, stat);
@@ -164,12 +164,12 @@ export function readable(
 
 function refuse(code: ZkErrorCode): Handler {
   return () => {
-    throw new ZkError(code, 'not in a sandbox');
+    throw new ZkError(code, 'not supported in a sandbox');
   };
 }
 
 function keyOf<K extends string>(numbers: Readonly<Record<K, number>>, value: number): K {
   const found = (Object.keys(numbers) as K[]).find((key) => numbers[key] === value);
-  if (found === undefined) throw new ZkError('MarshallingError', `${value} is none of the kinds`);
+  if (found === undefined) throw new ZkError('MarshallingError', `unknown type ${value}`);
   return found;
 }

@@ -35,7 +35,7 @@ async function main(): Promise<void> {
   const contents = new Contents(server.db);
   if (typeof content === 'string') await contents.fill(content);
   const inPast = async <T>(task: (past: Past) => Promise<T>): Promise<T> => {
-    if (!past) throw new Error('this sandbox has no past');
+    if (!past) throw new Error('this sandbox has no history');
     return task(past);
   };
   const tasks: Tasks = {

@@ -62,7 +62,7 @@ export async function readAdminCommand(
   options: ServerCommandOptions = {},
 ): Promise<Record<string, unknown>> {
   if (!isAdminCommand(command)) {
-    const message = `${JSON.stringify(command)} is not an AdminServer command that only reads`;
+    const message = `${JSON.stringify(command)} is not a read-only AdminServer command`;
     throw new ServerCommandError('Forbidden', message);
   }
   try {

@@ -11,7 +11,7 @@ export class ClientLoader {
   constructor(private readonly appRoot: string) {}
 
   readonly create: ClientFactory = (options) => {
-    if (!this.factory) throw new Error('the client is made before it is loaded');
+    if (!this.factory) throw new Error('the client was created before its module was loaded');
     const { sasl } = options;
     const { appRoot } = this;
     return this.factory(

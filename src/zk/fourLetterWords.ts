@@ -49,7 +49,7 @@ export async function sendFourLetterWord(
   options: ServerCommandOptions = {},
 ): Promise<string> {
   if (!isFourLetterWord(word)) {
-    const message = `${JSON.stringify(word)} is not a four-letter word that only reads`;
+    const message = `${JSON.stringify(word)} is not a read-only four-letter word`;
     throw new ServerCommandError('Forbidden', message);
   }
   const server = { host, port };

@@ -172,7 +172,7 @@ export class LiveUpdates implements Disposable {
 
   /** Takes the watches of a root away; `tick` reads it until the guard lets it be watched again. */
   private throttle(root: ZPath): void {
-    this.logger.warn(`${root}: too many changes to follow one by one`);
+    this.logger.warn(`${root}: too many changes to track individually`);
     this.disarm(this.withRoot(root));
     if (this.subtrees.includes(root)) this.logFailure(root, this.watches.suspend(root));
     else this.unwatchList(root);

@@ -49,7 +49,7 @@ export class LiveWatches {
     this.client.addWatch(path, 'persistent').catch((error: unknown) => {
       this.lists.delete(path);
       if (ZkError.is(error, 'Unimplemented')) this.areUnknown = true;
-      else if (!isGone(error)) this.logger.warn(`${path}: no watch: ${String(error)}`);
+      else if (!isGone(error)) this.logger.warn(`${path}: could not set watch: ${String(error)}`);
       if (!isGone(error)) this.onRefused(path);
     });
     return true;
@@ -110,7 +110,7 @@ export class LiveWatches {
   async restore(roots = this.suspended): Promise<void> {
     const again = roots.map((root) =>
       this.watchSubtree(root).catch((error: unknown) => {
-        this.logger.warn(`${root}: not watched again: ${String(error)}`);
+        this.logger.warn(`${root}: could not restore watch: ${String(error)}`);
       }),
     );
     await Promise.all(again);

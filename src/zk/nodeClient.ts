@@ -261,7 +261,7 @@ function toTransactionResult(result: StepResult): TransactionResult {
     case 'checked':
       return { type: result.type };
     default:
-      throw new ZkError('MarshallingError', `transaction: a result of type ${result.type}`);
+      throw new ZkError('MarshallingError', `transaction: unexpected result type ${result.type}`);
   }
 }
 
@@ -273,6 +273,6 @@ function toReadResult(result: StepResult, path: string | undefined): ReadResult 
     case 'error':
       return { type: 'error', error: ZkError.fromServer(result.serverCode, 'read', path) };
     default:
-      throw new ZkError('MarshallingError', `multiRead: a result of type ${result.type}`);
+      throw new ZkError('MarshallingError', `multiRead: unexpected result type ${result.type}`);
   }
 }

@@ -351,7 +351,7 @@ describe('an ensemble of written files', () => {
     const targets = new Set<ConfigTarget>(['summary']);
     const { text } = fileOf(filesOf(sampleFacts('queue'), { targets, existing }), 'PLAN.md');
     expect(text).toContain(
-      'Move `version-2/log.*` of its `dataDir` to `version-2` in the new folder',
+      'Move `version-2/log.*` from its `dataDir` to `version-2` in the new folder',
     );
     await mkdir(join(folder, 'log/version-2'), { recursive: true });
     await run('/bin/sh', ['-euc', 'mv data/version-2/log.* log/version-2/'], { cwd: folder });

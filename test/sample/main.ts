@@ -3,10 +3,10 @@ import { loadSample } from '../../src/sandbox/sample/load';
 import { createNodeClient } from '../../src/zk/nodeClient';
 
 const USAGE = `node dist/test/sample/main.js <connect string> [--members | --churn]
-  Loads the sample data into a ZooKeeper; what exists already stays as it is.
+  Loads the sample data into a ZooKeeper; existing znodes are left unchanged.
   --members   then holds the sessions of services, locks and elections until it is stopped
-  --churn     like --sample, but members come and go, locks change hands, and configs change
-  --seed=N    another course of events`;
+  --churn     like --members, but members come and go, locks change hands, and configs change
+  --seed=N    a different sequence of events`;
 
 /** Ephemerals of a member that died without a farewell go after this time. */
 const SESSION_TIMEOUT_MS = 6_000;

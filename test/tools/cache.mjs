@@ -21,7 +21,7 @@ export async function cached(name, recipe, what, build) {
   const root = resolve(process.env['ZKW_CACHE'] || join(PROJECT, '.vscode-test'));
   const folder = join(root, name);
   if (await isComplete(folder, recipe)) return folder;
-  process.stderr.write(`installing ${what}, once\n`);
+  process.stderr.write(`installing ${what} (first run only)\n`);
   const started = Date.now();
   await mkdir(root, { recursive: true });
   const temporary = await mkdtemp(join(root, `installing-${name}-`));

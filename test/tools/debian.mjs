@@ -22,7 +22,7 @@ export async function ensureDebianPackages(packages, why) {
   const names = missing.join(' ');
   if (!(await isDebian()) || process.getuid?.() !== 0) {
     throw new Error(
-      `Missing for ${why}: ${names}. Install by hand (Debian: apt-get install ${names}).`,
+      `Missing for ${why}: ${names}. Install manually (Debian: apt-get install ${names}).`,
     );
   }
   process.stderr.write(`installing ${names} for ${why}\n`);

@@ -30,12 +30,12 @@ async function run(program, args, input = '') {
   child.stderr.on('data', (text) => (output += text));
   child.stdin.end(input);
   const code = await new Promise((done, fail) => child.once('error', fail).once('close', done));
-  if (code !== 0) throw new Error(`${program} ended with ${code}: ${output}`);
+  if (code !== 0) throw new Error(`${program} exited with ${code}: ${output}`);
 }
 
 /** Starts it; until `stop` the environment names its files, as Kerberos' own programs want it. */
 export async function startKerberos() {
-  await ensureDebianPackages(KERBEROS_PACKAGES, 'the tests of Kerberos');
+  await ensureDebianPackages(KERBEROS_PACKAGES, 'the Kerberos tests');
   const folder = await mkdtemp(join(tmpdir(), 'zkw-kerberos-'));
   /** @param {string} name */
   const file = (name) => join(folder, name);

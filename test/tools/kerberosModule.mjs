@@ -16,7 +16,7 @@ const VERSION = '2.1.1';
 /** Compiles it unless it is there; returns what `env.appRoot` would be. */
 export function ensureKerberosModule() {
   const recipe = `${VERSION} ${process.version}`;
-  return cached('kerberos', recipe, 'the module kerberos', async (folder) => {
+  return cached('kerberos', recipe, 'the kerberos module', async (folder) => {
     const dependencies = { kerberos: VERSION };
     await writeFile(join(folder, 'package.json'), JSON.stringify({ dependencies }));
     await installModules(folder);

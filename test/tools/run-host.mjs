@@ -80,7 +80,7 @@ export async function runHostTests(options) {
  */
 async function readReport(path, failure) {
   const text = await readFile(path, 'utf8').catch(() => undefined);
-  if (text === undefined) throw failure ?? new Error('VS Code ended without running the tests.');
+  if (text === undefined) throw failure ?? new Error('VS Code exited without running the tests.');
   /** @type {HostReport} */
   const report = JSON.parse(text);
   // A green report with a failed run: something broke after the last test, or no test ran.

@@ -56,7 +56,7 @@ class Sshd {
 
 /** Starts both servers; until `stop` the `ssh` of this process and its children knows them. */
 export async function startSshServers() {
-  await ensureDebianPackages(SSH_PACKAGES, 'the tests of SSH');
+  await ensureDebianPackages(SSH_PACKAGES, 'the SSH tests');
   const folder = await mkdtemp(join(tmpdir(), 'zkw-ssh-'));
   /** @param {string} name */
   const file = (name) => join(folder, name);

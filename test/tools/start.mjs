@@ -72,7 +72,9 @@ async function start(args, folder, lifetime) {
   const { copyWorkspace, userSettings } = await import('../sample/start/window.mjs');
   if (args.port) await assertFree(args.port);
   const openWindow = args.desktop ? await desktopWindow() : browserWindow;
-  console.log('starting; the first time installs what is missing, which takes a minute or two');
+  console.log(
+    'starting; the first run installs anything that is missing, which takes a minute or two',
+  );
 
   const built = prepareExtension();
   const [server, workspace] = await Promise.all([
@@ -135,7 +137,7 @@ async function startZooKeeper(built, churn, lifetime) {
   lifetime.own(() => server.stop());
   await built;
   const { startSample } = await import('../sample/start/program.mjs');
-  await step('the sample data are loaded', async () => {
+  await step('the sample data is loaded', async () => {
     const sample = await startSample(server.connectString, churn);
     lifetime.own(sample.stop);
   });
@@ -174,7 +176,7 @@ async function browserWindow({ lifetime, folder, ...options }) {
   lifetime.guard(workbench.pid);
   lifetime.own(workbench.stop);
   const failed = workbench.exited.then(() => {
-    throw new Error(`VS Code has ended; its log is ${workbench.logFile}.`);
+    throw new Error(`VS Code has exited; its log is ${workbench.logFile}.`);
   });
   failed.catch(() => {}); // whoever stops it does not wait for this
   return { address: workbench.url, failed };

@@ -5,7 +5,7 @@ import { isIpAddress } from '../address';
  * it can't pass for one.
  */
 export const certificates = (hosts: readonly string[]): string[] => [
-  'Make the certificates first. Whoever has one may connect, and nobody else; keep `ca.key` in a safe place.',
+  'Create the certificates first. Anyone who has one can connect, and no one else can. Keep `ca.key` in a safe place.',
   '',
   '```sh',
   'umask 077',
@@ -20,6 +20,6 @@ export const certificates = (hosts: readonly string[]): string[] => [
   'sign client DNS:client',
   '```',
   '',
-  'A server finds out by DNS which name belongs to the address of another one. Where yours can’t tell, add the addresses to `sign server`, as `IP:10.0.0.1`.',
+  'Servers look up each other’s names with reverse DNS. If your DNS doesn’t support that, add the addresses to `sign server`, for example `IP:10.0.0.1`.',
   '',
 ];

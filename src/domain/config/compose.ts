@@ -37,7 +37,7 @@ export function compose(
   const head = [
     reason(planLine(facts, planFile)),
     reason(
-      'What stands between the marks is written anew; add to it in docker-compose.override.yml.',
+      'Everything between the markers is regenerated; put your additions in docker-compose.override.yml.',
     ),
     `name: ${name}`,
     '',
@@ -85,10 +85,9 @@ export function compose(
 }
 
 const COMMANDS = {
-  check: 'docker compose ps shows them healthy, and srvr answers with a Mode',
+  check: 'docker compose ps shows them as healthy, and srvr reports a Mode',
   stop: 'docker compose down, without -v,',
-  removed:
-    'docker compose up -d --remove-orphans ends the server that is taken out; its volumes stay.',
+  removed: 'docker compose up -d --remove-orphans stops the removed server; its volumes are kept.',
   indent: '  ',
 };
 

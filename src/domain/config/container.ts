@@ -89,12 +89,12 @@ export function imageVariables(
     {
       name: 'ZOO_CFG_EXTRA',
       value: others.map(({ key, value }) => `${key}=${value}`).join(' '),
-      reason: 'keys without a variable of their own; zoo.cfg gives their reasons',
+      reason: 'settings that have no environment variable; zoo.cfg explains them',
     },
     {
       name: 'ZK_SERVER_HEAP',
       value: String(heapMiB(facts)),
-      reason: 'MiB of heap',
+      reason: 'heap size in MiB',
     },
     {
       name: 'SERVER_JVMFLAGS',

@@ -37,8 +37,8 @@ export function openFilesReason(facts: PlanFacts): string {
   const connections = short(facts.computed.sizing.connections);
   const missed = missedGoal(facts, 'limit.openFiles');
   return missed === undefined
-    ? `${connections} connections at one server while another is down, servers and files`
-    : `below the ${short(missed.value, 6)} files that ${connections} connections at one server need ` +
+    ? `${connections} connections on one server while another is down, plus peer connections and files`
+    : `below the ${short(missed.value, 6)} files that ${connections} connections on one server need ` +
         'while another is down: clients will be refused';
 }
 
@@ -55,8 +55,8 @@ export const processMiB = (facts: PlanFacts): number => Math.ceil(heapMiB(facts)
 /** What that memory is for, and whether the server of the plan has so much. */
 export function processReason(facts: PlanFacts): string {
   const { memoryBytes } = facts.input.ensemble;
-  const parts = 'heap, a quarter more for what Java has beside it, and 128 MiB';
+  const parts = 'the heap, plus a quarter for JVM overhead, plus 128 MiB';
   return processMiB(facts) * MIB <= memoryBytes
     ? parts
-    : `${parts}: more than the ${bytes(memoryBytes)} of a server in the plan`;
+    : `${parts}: more than the ${bytes(memoryBytes)} per server in the plan`;
 }

@@ -40,12 +40,12 @@ export function clientPortKeys(
     const secureAddress = secureClientHost ?? cfgValue(cfg, 'secureClientPortAddress');
     return [
       ...portKeys('clientPort', plain, clientHost ?? address, 'for clients'),
-      ...portKeys('secureClientPort', secure, secureAddress, 'for clients with TLS'),
+      ...portKeys('secureClientPort', secure, secureAddress, 'for TLS clients'),
     ];
   }
   const isNeeded =
     cfg.values.has('clientPort') && servers.some(({ line }) => line.clientPort === undefined);
-  const reason = 'for clients, where a server’s line names no port';
+  const reason = 'for clients, if a server’s line has no client port';
   return isNeeded ? portKeys('clientPort', PORTS.client, address, reason) : [];
 }
 
@@ -56,7 +56,7 @@ function portKeys(
   reason: string,
 ): ConfigKey[] {
   if (port === undefined) return [];
-  const address = { key: `${key}Address`, reason: 'the one address that this port is open at' };
+  const address = { key: `${key}Address`, reason: 'the only address this port listens on' };
   return [
     { key, value: port, reason },
     ...(host === undefined ? [] : [{ ...address, value: host }]),
@@ -71,7 +71,7 @@ export function folderKeys({ input }: PlanFacts, cfg: ZooCfg): ConfigKey[] {
   const data = { key: 'dataDir', value: DATA_DIR, reason: 'snapshots and myid' };
   if (keepsLogsWithData(cfg)) return [data];
   const reason = input.ensemble.dedicatedLogDevice
-    ? 'the plan counts on a device of its own for the log: mount it here'
-    : 'the log; on a device of its own, snapshots would not slow writes';
+    ? 'the plan assumes a dedicated device for the transaction log: mount it here'
+    : 'the transaction log; a dedicated device would keep snapshots from slowing writes';
   return [data, { key: 'dataLogDir', value: LOG_DIR, reason }];
 }

@@ -32,7 +32,7 @@ export function onMachines(
   const hosts = servers.map(({ line }) => hostText(line.host));
   const places = [
     [configs.map((file) => `\`${file}\``).join(', '), `\`${CONF_DIR}/\``],
-    ...(isAlone ? [] : [['`myid/server.N/myid`', `\`${DATA_DIR}/myid\` of server N`]]),
+    ...(isAlone ? [] : [['`myid/server.N/myid`', `\`${DATA_DIR}/myid\` on server N`]]),
     ...(targets.has('systemd') ? [[`\`${name}.service\``, '`/etc/systemd/system/`']] : []),
     ...(hasTls ? [['`ca.pem`, `server.pem`', `\`${TLS_DIR}/\``]] : []),
   ];
@@ -47,17 +47,17 @@ export function onMachines(
     '# Install on each server',
     '',
     ...(hasTls ? certificates(servers.map(({ line }) => line.host)) : []),
-    `Make the folders first, for the user that runs ZooKeeper: \`install -d -o zookeeper ${DATA_DIR} ${LOG_DIR}\`.`,
+    `First create the folders, owned by the user that runs ZooKeeper: \`install -d -o zookeeper ${DATA_DIR} ${LOG_DIR}\`.`,
     '',
-    ...table(['File', 'Place'], places),
+    ...table(['File', 'Location'], places),
     '',
     ...items([
-      ...(hasTls ? ['`server.pem` belongs to that user, too.'] : []),
-      `Start all, in any order: \`${start}\`. They serve once a majority runs.`,
+      ...(hasTls ? ['That user must also own `server.pem`.'] : []),
+      `Start all servers, in any order: \`${start}\`. They serve requests once a majority is running.`,
       ...(targets.has('systemd') ? [] : [DEBIAN]),
       isAlone
-        ? 'It works when this prints `Mode: standalone`:'
-        : `It works when this prints \`${leader}\` once, and \`Mode: follower\` or \`observer\` for the others:`,
+        ? 'To verify, run this. It should print `Mode: standalone`:'
+        : `To verify, run this. It should print \`${leader}\` once, and \`Mode: follower\` or \`observer\` for the others:`,
     ]),
     '',
     '```sh',
@@ -70,7 +70,7 @@ export function onMachines(
 
 /** There `zkEnv.sh`, which would read both, is a link to this file. */
 const DEBIAN =
-  `Debian’s package knows neither \`--config\` nor \`java.env\`: add \`. ${CONF_DIR}/java.env; JVMFLAGS=-Xmx\${ZK_SERVER_HEAP}m\` ` +
+  `Debian’s package supports neither \`--config\` nor \`java.env\`: add \`. ${CONF_DIR}/java.env; JVMFLAGS=-Xmx\${ZK_SERVER_HEAP}m\` ` +
   `to its \`${CONF_DIR}/environment\`, and start with \`/usr/share/zookeeper/bin/zkServer.sh start\`.`;
 
 export const inCompose = (facts: PlanFacts, count: number): string[] => [
@@ -83,9 +83,9 @@ export const inCompose = (facts: PlanFacts, count: number): string[] => [
     Array.from({ length: count }, (_, at) => `127.0.0.1:${PORTS.client + at}`).join(','),
   ),
   '',
-  '## From Bitnami’s image',
+  '## Migrate from Bitnami’s image',
   '',
-  `${SETTINGS} Then name the old volumes in \`docker-compose.override.yml\`, for each server:`,
+  `${SETTINGS} Then add each server’s old volume to \`docker-compose.override.yml\`:`,
   '',
   '```yaml',
   'services:',
@@ -96,7 +96,7 @@ export const inCompose = (facts: PlanFacts, count: number): string[] => [
   '  OLD_VOLUME: { external: true }',
   '```',
   '',
-  'The folder is `/old/zookeeper/data` where the volume was mounted at `/bitnami`.',
+  'Use `/old/zookeeper/data` instead if the volume was mounted at `/bitnami`.',
 ];
 
 export function inKubernetes(facts: PlanFacts, name: string, hasTls: boolean): string[] {
@@ -110,7 +110,7 @@ export function inKubernetes(facts: PlanFacts, name: string, hasTls: boolean): s
     '# Install in Kubernetes',
     '',
     ...(hasTls
-      ? [...certificates(hosts), 'Replace `default` in these names by your namespace.', '']
+      ? [...certificates(hosts), 'Replace `default` in these names with your namespace.', '']
       : []),
     '```sh',
     ...(hasTls
@@ -121,21 +121,23 @@ export function inKubernetes(facts: PlanFacts, name: string, hasTls: boolean): s
     '```',
     '',
     ...clients(facts, `${name}:${hasTls ? SECURE_PORT : PORTS.client}`, hasTls),
-    ...(hasTls ? [] : ['The NetworkPolicy lets pods of the same namespace in, and no others.']),
+    ...(hasTls
+      ? []
+      : ['The NetworkPolicy allows client connections only from pods in the same namespace.']),
     '',
-    '## From Bitnami’s chart',
+    '## Migrate from Bitnami’s chart',
     '',
     ...items([
       SETTINGS,
-      `Write these files with the name of its StatefulSet in place of \`${name}\`: pods find their volumes by it, and the data in the folder that the chart used.`,
-      'Stop the clients, then `helm uninstall` the release. Its volumes (PVC) stay. Install as above.',
+      `Write these files with the name of the chart’s StatefulSet instead of \`${name}\`. Pods find their volumes by that name and use the data in the chart’s folder.`,
+      'Stop the clients, then `helm uninstall` the release. Its volumes (PVCs) are kept. Install as described above.',
     ]),
   ];
 }
 
 /** `zoo.cfg` is where all variables of Bitnami's end. */
 const SETTINGS =
-  'Copy `/opt/bitnami/zookeeper/conf/zoo.cfg` out of a container and start the plan from it, so that its settings are in these files.';
+  'Copy `/opt/bitnami/zookeeper/conf/zoo.cfg` out of a container and create the plan from it, so that its settings carry over to these files.';
 
 const TLS_FLAGS = [
   '-Dzookeeper.client.secure=true',
@@ -148,6 +150,6 @@ function clients(facts: PlanFacts, connect: string, hasTls = false): string[] {
   const flags = [maxBufferFlag(facts) ?? [], hasTls ? TLS_FLAGS : []].flat();
   return [
     `Clients connect to \`${connect}\`.` +
-      (flags.length === 0 ? '' : ` Those in Java need \`${flags.join(' ')}\`.`),
+      (flags.length === 0 ? '' : ` Java clients need \`${flags.join(' ')}\`.`),
   ];
 }

@@ -25,14 +25,14 @@ function memoryReason(facts: PlanFacts): string {
   const { memoryBytes } = facts.input.ensemble;
   const memory = bytes(memoryBytes);
   if (missedGoal(facts, 'ensemble.heap') === undefined) {
-    return `The rest of ${memory} is for the page cache; servers must not swap.`;
+    return `The rest of the ${memory} is for the page cache; servers must not swap.`;
   }
   const needed = bytes(memoryFor(facts.computed.sizing.heap.maximum));
   const what =
     heapMiB(facts) * MIB < memoryBytes
-      ? `Too much of the ${memory} of a server, which leaves too little for the page cache`
-      : `More than the ${memory} of a server, which will swap or be killed`;
-  return `${what}: at least ${needed} are needed.`;
+      ? `The heap takes too much of a server’s ${memory} and leaves too little for the page cache`
+      : `The heap exceeds a server’s ${memory}, so the server will swap or be killed`;
+  return `${what}: at least ${needed} is needed.`;
 }
 
 const UNITS: Readonly<Record<string, number>> = { k: 1 / 1024, m: 1, g: 1024 };
@@ -57,19 +57,19 @@ export function javaEnv(facts: PlanFacts, planFile: string): ConfigFile {
     reason(planLine(facts, planFile)),
     reason(
       facts.ownHeap === undefined
-        ? `MiB of heap: ${because(facts, 'ensemble.heap')}.`
-        : `MiB of heap, as set outside of these marks; the plan would have ${plannedHeapMiB(facts)}.`,
+        ? `Heap size in MiB: ${because(facts, 'ensemble.heap')}.`
+        : `Heap size in MiB, as set outside these markers; the plan calls for ${plannedHeapMiB(facts)}.`,
     ),
     reason(memoryReason(facts)),
     `ZK_SERVER_HEAP=${heapMiB(facts)}`,
     reason(
-      `The heap is claimed at the start; the collector aims at the pauses of ${short(ensemble.gcPauseMs)} ms that the plan counts on.`,
+      `The heap is allocated at startup; the garbage collector targets the ${short(ensemble.gcPauseMs)} ms pauses that the plan assumes.`,
     ),
     ...(buffer === undefined
       ? []
       : [reason('jute.maxbuffer must be the same on all servers and in all clients.')]),
     reason(
-      'Flags that are set above or in the environment stay and come last; none of them may choose another collector.',
+      'Flags set above or in the environment are kept and come last; they must not select a different garbage collector.',
     ),
     `SERVER_JVMFLAGS="${jvmFlags(facts).join(' ')}\${SERVER_JVMFLAGS:+ $SERVER_JVMFLAGS}"`,
   ];

@@ -154,20 +154,20 @@ function changeKeepers(
     ...(joining === ''
       ? []
       : [
-          `New: ${joining}. If its address is another one, correct it in all \`keeper/server.N.xml\`.`,
+          `New: ${joining}. If its address is different, correct it in every \`keeper/server.N.xml\`.`,
           `${copy}, **the new one first**. Start it before the others get their files: \`${START}\`.`,
         ]),
     ...(leaving === ''
       ? []
       : [
-          `To be removed: ${leaving}. If it is the leader, restart it first, so that another one leads.`,
-          `${copy}, but not to the one that leaves. Stop it once the check below holds.`,
+          `To be removed: ${leaving}. If it is the leader, restart it first so that another server takes over.`,
+          `${copy}, except the one being removed. Stop it once the check below passes.`,
         ]),
-    'Do not restart the others: they read their files again while they run.',
+    'Do not restart the others: they reload their files while running.',
     `Done when the leader's \`mntr\` shows \`zk_synced_followers ${voters - 1}\`.` +
       (voters === planned
         ? ''
-        : ` Then write the files again: these have ${voters} voters on the way to ${planned}.`),
+        : ` Then write the files again: this step has ${voters} voters, and the target is ${planned}.`),
   ];
 }
 
@@ -185,7 +185,7 @@ export function installKeeper({ known, servers, step }: Keepers, hasTls: boolean
   );
   const hasObservers = servers.some(({ line }) => line.role === 'observer');
   const folder = '/etc/clickhouse-keeper';
-  const copy = `Copy \`keeper/server.N.xml\` to \`${folder}/keeper_config.d/\` of server N${hasTls ? `, and \`ca.pem\`, \`server.crt\` and \`server.key\` to \`${folder}/\`` : ''}`;
+  const copy = `Copy \`keeper/server.N.xml\` to \`${folder}/keeper_config.d/\` on server N${hasTls ? `, and \`ca.pem\`, \`server.crt\` and \`server.key\` to \`${folder}/\`` : ''}`;
   const change = membershipChange(known, servers);
   return [
     change === undefined ? '# Install ClickHouse Keeper' : '# Runbook for ClickHouse Keeper',
@@ -193,14 +193,17 @@ export function installKeeper({ known, servers, step }: Keepers, hasTls: boolean
     ...(hasTls ? certificates(hosts) : []),
     ...items([
       ...(change === undefined
-        ? [`${copy}.`, `Start all, in any order: \`${START}\`. They serve once a majority runs.`]
+        ? [
+            `${copy}.`,
+            `Start all servers, in any order: \`${START}\`. They serve requests once a majority is running.`,
+          ]
         : changeKeepers(change, step, copy)),
       ...(hasTls
         ? []
         : [
-            `It works when \`for host in ${hosts.join(' ')}; do echo srvr | nc -w 2 $host ${port} | grep Mode; done\` prints \`Mode: leader\` once, and \`Mode: follower\`${hasObservers ? ' or `observer`' : ''} for the others.`,
+            `To verify, run \`for host in ${hosts.join(' ')}; do echo srvr | nc -w 2 $host ${port} | grep Mode; done\`. It should print \`Mode: leader\` once, and \`Mode: follower\`${hasObservers ? ' or `observer`' : ''} for the others.`,
           ]),
-      `Tell ClickHouse in \`/etc/clickhouse-server/config.d/keeper.xml\`${hasTls ? ', with `client.crt`, `client.key` and `ca.pem` in its `openSSL.client`' : ''}:`,
+      `Point ClickHouse to the servers in \`/etc/clickhouse-server/config.d/keeper.xml\`${hasTls ? ', with `client.crt`, `client.key` and `ca.pem` in its `openSSL.client`' : ''}:`,
     ]),
     '',
     '```xml',

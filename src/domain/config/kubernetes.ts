@@ -57,11 +57,13 @@ export function kubernetes(
     participant: stepReasons(step, {
       check: `kubectl rollout status statefulset/${name}`,
       stop: `kubectl scale statefulset/${name} --replicas=0`,
-      removed: `The claims (PVC) of the pod that is taken out stay: data-${name}-${step.voters}, datalog-${name}-${step.voters}.`,
+      removed: `The removed pod’s PVCs are kept: data-${name}-${step.voters}, datalog-${name}-${step.voters}.`,
       indent: '  ',
     }),
     observer:
-      observers > 0 ? [] : [`  ${reason('none by this plan: delete it, and then this block')}`],
+      observers > 0
+        ? []
+        : [`  ${reason('the plan has no observers: delete this StatefulSet, then this block')}`],
   };
   const ours = ownBlocks(existing);
   const blockOf = (set: (typeof sets)[number], label: string): string[] => {
@@ -80,7 +82,9 @@ export function kubernetes(
   };
   const head = [
     reason(planLine(facts, planFile)),
-    reason('What stands between the marks is written anew. Documents of your own may follow them.'),
+    reason(
+      'Everything between the markers is regenerated. You can add your own YAML documents after them.',
+    ),
   ];
   const text = [
     block('hash', 'services', [...head, ...services(name, hasTls)]),

@@ -16,11 +16,13 @@ export function claims(facts: PlanFacts, set: string, block: string | undefined)
   const planned = `${Math.max(1, Math.ceil(neededBytes / GIB))}Gi`;
   const sizes = sizesIn(block);
   const reasons = {
-    data: `snapshots; ${bytes(neededBytes)} with the logs`,
-    datalog: dedicatedLogDevice ? 'the plan counts on a device of its own for the log' : 'the log',
+    data: `snapshots; ${bytes(neededBytes)} including the logs`,
+    datalog: dedicatedLogDevice
+      ? 'the plan assumes a dedicated device for the transaction log'
+      : 'the transaction log',
   };
   return [
-    `  ${reason('claims stay when a pod is removed; delete them by hand once nobody wants their data')}`,
+    `  ${reason('PVCs are kept when a pod is removed; delete them manually when you no longer need the data')}`,
     '  volumeClaimTemplates:',
     ...VOLUMES.flatMap((volume) => {
       const size = sizes.get(volume) ?? planned;
@@ -35,8 +37,8 @@ export function claims(facts: PlanFacts, set: string, block: string | undefined)
         ...(size === planned
           ? []
           : [
-              `            ${reason(`the plan would have ${planned}, but a StatefulSet keeps its claims as they were made:`)}`,
-              `            ${reason(`enlarge them one by one, kubectl edit pvc ${volume}-${set}-0 and so on, where the storage class allows it`)}`,
+              `            ${reason(`the plan calls for ${planned}, but a StatefulSet’s claim templates cannot be changed:`)}`,
+              `            ${reason(`expand each PVC (kubectl edit pvc ${volume}-${set}-0 and so on) if the storage class allows it`)}`,
             ]),
         `            storage: ${size}`,
       ];

@@ -14,7 +14,7 @@ export function places(facts: PlanFacts, name: string, role: ServerRole): string
     ...(zones === 1
       ? []
       : [
-          `        ${reason(`${zones} zones; ${mustSpread ? 'the loss of any one must leave a quorum; minDomains needs Kubernetes 1.30' : 'as even as possible'}`)}`,
+          `        ${reason(`${zones} zones; ${mustSpread ? 'a quorum must survive the loss of any one; minDomains needs Kubernetes 1.30' : 'spread as evenly as possible'}`)}`,
           ...spread('topology.kubernetes.io/zone', name, role, [
             ...(mustSpread
               ? [`          minDomains: ${zones}`, '          whenUnsatisfiable: DoNotSchedule']

@@ -56,7 +56,7 @@ export function services(name: string, hasTls: boolean): string[] {
       '-headless',
       [
         '  clusterIP: None',
-        `  ${reason('servers find each other before they are ready: readiness needs a quorum')}`,
+        `  ${reason('servers must find each other before they are ready: readiness needs a quorum')}`,
         '  publishNotReadyAddresses: true',
       ],
       ports.length,
@@ -68,7 +68,7 @@ export function services(name: string, hasTls: boolean): string[] {
 export function budget(name: string): string[] {
   return [
     ...objectOf('policy/v1 PodDisruptionBudget', name, name),
-    `  ${reason('one at a time, whatever the size: the next one waits until this one is in sync')}`,
+    `  ${reason('one pod at a time, regardless of ensemble size: the next one waits until this one is in sync')}`,
     '  maxUnavailable: 1',
     '  selector:',
     ...matching(name, '    '),
@@ -87,15 +87,15 @@ export function networkPolicy(name: string, hasTls: boolean): string[] {
     '        - podSelector:',
     ...matching(name, '            '),
     ...(hasTls
-      ? [`    ${reason('clients need a certificate, wherever they are')}`, '    - ports:']
+      ? [`    ${reason('clients: from anywhere, because they need a certificate')}`, '    - ports:']
       : [
-          `    ${reason('clients: all pods of this namespace, as nothing else keeps them out')}`,
+          `    ${reason('clients: only pods in this namespace, because nothing else restricts access')}`,
           '    - from:',
           '        - podSelector: {}',
           '      ports:',
         ]),
     `        - port: ${hasTls ? SECURE_PORT : 2181}`,
-    `    ${reason('Prometheus, in whatever namespace')}`,
+    `    ${reason('Prometheus, from any namespace')}`,
     '    - ports:',
     `        - port: ${METRICS_PORT}`,
   ];

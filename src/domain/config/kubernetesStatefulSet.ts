@@ -34,7 +34,7 @@ export function statefulSet(facts: PlanFacts, set: PodSet): string[] {
     `  serviceName: ${ensemble}-headless`,
     ...set.remarks,
     `  replicas: ${set.replicas}`,
-    `  ${reason('all start at once: a server that waits for the one before would wait for its quorum')}`,
+    `  ${reason('start all pods at once: in sequence, the first would wait for a quorum and block the rest')}`,
     '  podManagementPolicy: Parallel',
     '  updateStrategy:',
     '    type: RollingUpdate',
@@ -79,7 +79,7 @@ function container(facts: PlanFacts, { firstId, variables, hasTls }: PodSet): st
   return [
     '        - name: zookeeper',
     `          image: ${IMAGE}`,
-    `          ${reason(`the number of the pod and ${firstId}; claims of Bitnami’s chart have their data in a folder`)}`,
+    `          ${reason(`myid is the pod ordinal plus ${firstId}; PVCs from Bitnami’s chart keep their data in a subfolder`)}`,
     '          command:',
     '            - bash',
     '            - -c',
@@ -107,7 +107,7 @@ function container(facts: PlanFacts, { firstId, variables, hasTls }: PodSet): st
     '              cpu: "1"',
     '            limits:',
     `              memory: ${memory}Mi`,
-    `          ${reason('with that of the pod above, what the Pod Security Standard “restricted” asks for')}`,
+    `          ${reason('together with the pod’s securityContext above, meets the “restricted” Pod Security Standard')}`,
     '          securityContext:',
     '            allowPrivilegeEscalation: false',
     '            capabilities:',
@@ -145,7 +145,7 @@ function probes(facts: PlanFacts): string[] {
   // Java starts, and what is on disk is read, before the time of initLimit runs.
   const tries = Math.ceil(start / START_PERIOD) + 3;
   return [
-    `          ${reason(`a server answers nothing while it loads its snapshot, for which it has initLimit × tickTime = ${start} s`)}`,
+    `          ${reason(`a server does not respond while it loads its snapshot, which may take up to initLimit × tickTime = ${start} s`)}`,
     ...probe('startupProbe', ALIVE, START_PERIOD, tries),
     ...probe('readinessProbe', READY, 5, 3),
     ...probe('livenessProbe', ALIVE, 20, 3),

@@ -52,8 +52,8 @@ export function localEnsemble(
       text: keysText(
         [
           planLine(facts, planFile),
-          'To try the plan on this machine: start it in this folder. When some servers have data and others',
-          'none, start just a majority first, with those that have: an empty majority would drop the data.',
+          'To try the plan on this machine, start the server in this folder. If only some servers have data,',
+          'first start just a majority that includes them: a majority of empty servers would discard the data.',
         ],
         [
           ...timeoutKeys(facts),
@@ -72,7 +72,7 @@ export function localEnsemble(
 }
 
 function ownKeys(ports: LocalPorts, isAlone: boolean): ConfigKey[] {
-  const here = 'on loopback, for this machine alone';
+  const here = 'on loopback, for this machine only';
   return [
     { key: 'dataDir', value: './data', reason: 'in this folder' },
     { key: 'dataLogDir', value: './log', reason: 'in this folder' },
@@ -83,7 +83,7 @@ function ownKeys(ports: LocalPorts, isAlone: boolean): ConfigKey[] {
         ]
       : []),
     ...ADMIN_KEYS,
-    { key: 'admin.serverPort', value: ports.admin, reason: 'another one for each server' },
+    { key: 'admin.serverPort', value: ports.admin, reason: 'different for each server' },
   ];
 }
 
@@ -98,6 +98,6 @@ function member({ id, line, zone }: PlannedServer, ports: LocalPorts): ConfigKey
       clientHost: LOOPBACK,
       clientPort: ports.client,
     }),
-    reason: `stands for ${line.host} in zone ${zone}`,
+    reason: `represents ${line.host} in zone ${zone}`,
   };
 }

@@ -48,10 +48,10 @@ export function poolFiles(
     reason(planLine(facts, planFile)),
     reason(`${pool.size.servers} servers: ${resultOf(facts, 'pool.servers').because}`),
     reason(
-      `Where the program can limit connections: ${pool.type.slots} slots, and ${busy} requests that wait at the fullest server in 99 of 100 moments.`,
+      `Connection limit, if supported: ${pool.type.slots} slots plus ${busy} requests waiting on the busiest server (99th percentile).`,
     ),
     reason(
-      `Where it has a timeout: ${PATIENCE} times the slowest of 1000 responses, at least the goal and ${LEAST_TIMEOUT_MS} ms.`,
+      `Timeout, if supported: ${PATIENCE} times the p99.9 response time, but no less than the goal or ${LEAST_TIMEOUT_MS} ms.`,
     ),
     ...hints(facts, config.text),
     ...config.text.replace(/\n$/, '').split('\n'),
@@ -74,11 +74,11 @@ function hints(facts: PlanFacts, text: string): string[] {
       ? []
       : [
           reason(
-            'Servers without a known address have names. Their addresses belong in pool.serverAddresses of the plan: what is typed here is written anew.',
+            'Servers without a known address have placeholder names. Put their addresses in the plan’s pool.serverAddresses: edits here are overwritten.',
           ),
         ]),
     ...(KEYS.some(({ below }) => text.includes(below))
-      ? [reason('What your keys are stays as you write it below.')]
+      ? [reason('Your changes to the hash key expression below are kept.')]
       : []),
   ];
 }
@@ -110,7 +110,7 @@ const LEAST_BALANCE_FACTOR = 101;
 function capLines({ input: { pool } }: PlanFacts): string[] {
   if (pool.loadCapFactor <= 1 || pool.preset !== 'haproxy-consistent') return [];
   return [
-    `    ${reason('no server takes more than this percentage of the mean')}`,
+    `    ${reason('no server gets more than this percentage of the mean load')}`,
     `    hash-balance-factor ${Math.max(LEAST_BALANCE_FACTOR, Math.round(pool.loadCapFactor * 100))}`,
   ];
 }

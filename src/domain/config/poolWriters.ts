@@ -22,7 +22,9 @@ const lines = (...texts: readonly (string | false | undefined)[]): string =>
 const seconds = (ms: number): string => `${ms / 1000}s`;
 /** Servers that programs without a word for it do not get to see. */
 const leftOut = ({ servers }: CheckedPool, indent: string): string[] =>
-  servers.filter((one) => !isUp(one)).map(({ address }) => `${indent}# ${address} takes no keys`);
+  servers
+    .filter((one) => !isUp(one))
+    .map(({ address }) => `${indent}# ${address} receives no keys`);
 
 /** Above what no plan knows, and a person sets. */
 export const HAPROXY_KEYS = '# What your keys are in: this header, or any other expression.';
@@ -38,7 +40,7 @@ export function writeTwemproxy(pool: CheckedPool): string {
     `  hash: ${options['hash']}`,
     tag !== '' && `  hash_tag: ${JSON.stringify(tag)}`,
     `  distribution: ${preset === 'twemproxy-modula' ? 'modula' : 'ketama'}`,
-    '  # Ejecting a server moves its keys while it is away: false keeps every key where it is.',
+    '  # Ejecting a server moves its keys while it is down; false keeps every key where it is.',
     '  auto_eject_hosts: false',
     `  timeout: ${pool.requestTimeoutMs}`,
     pool.maxConnections !== undefined && `  server_connections: ${pool.maxConnections}`,
@@ -68,7 +70,7 @@ export function writeHaproxy(pool: CheckedPool): string {
     `    hash-type ${method} ${options['hash']}${options['avalanche'] === true ? ' avalanche' : ''}`,
     `    timeout connect ${pool.connectTimeoutMs}ms`,
     `    timeout server ${pool.requestTimeoutMs}ms`,
-    hasNames && '    # Names that cannot be resolved at the start are no reason not to start.',
+    hasNames && '    # Start even if some host names cannot be resolved.',
     hasNames && '    default-server init-addr last,libc,none',
     ...membersOf(servers).map(({ server, id }) => {
       const limit = pool.maxConnections === undefined ? '' : ` maxconn ${pool.maxConnections}`;
@@ -123,7 +125,7 @@ export function writeEnvoy(pool: CheckedPool): string {
           `        minimum_ring_size: ${options['minimum_ring_size']}`,
           `        maximum_ring_size: ${options['maximum_ring_size']}`,
         ]),
-    '      # Routes name what is hashed by their hash_policy.',
+    '      # The hash_policy of each route defines what is hashed.',
     ...(pool.maxConnections === undefined
       ? []
       : [

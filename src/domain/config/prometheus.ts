@@ -20,7 +20,7 @@ export function prometheusRules(
   const lines = [
     reason(planLine(facts, planFile)),
     reason(
-      `Scrape the servers' port 7000 as job "${name}"; their builds need the metrics provider.`,
+      `Scrape port 7000 on each server as job "${name}"; the ZooKeeper build must include the metrics provider.`,
     ),
     'groups:',
     `  - name: ${name}-plan`,
@@ -71,13 +71,13 @@ function alert(band: Band, name: string): string[] {
 
 function diskAlert(): string[] {
   return [
-    `      ${reason('needs node_exporter; set the mount point of dataDir and dataLogDir: expr stays as you write it')}`,
+    `      ${reason('needs node_exporter; set the mount point of dataDir and dataLogDir; your changes to expr are kept')}`,
     `      ${DISK_EXPRESSION.below}`,
     `        expr: ${yamlText('predict_linear(node_filesystem_avail_bytes{mountpoint="/var/lib/zookeeper"}[6h], 3 * 86400) < 0')}`,
     '        for: 30m',
     '        labels:',
     '          severity: warning',
     '        annotations:',
-    '          summary: "The disk of {{ $labels.instance }} is full within three days"',
+    '          summary: "The disk on {{ $labels.instance }} will be full within three days"',
   ];
 }

@@ -68,9 +68,9 @@ export function runbook(
     '',
     `From ${count_(voters.length, 'voter')} and ${count_(before.size - voters.length, 'observer')} to ` +
       `${count_(after, 'voter')} and ${count_(planned.length - after, 'observer')}. ` +
-      'One step at a time; do not go on before its checks hold. With `reconfigEnabled=true`, the ' +
-      '`reconfig` command named in a step replaces its restarts. It needs the right to write `/zookeeper/config`: ' +
-      'its ACL gives that to nobody at first, so set one as the super user (`superDigest`).',
+      'Do one step at a time, and do not continue until its checks pass. With `reconfigEnabled=true`, the ' +
+      '`reconfig` command named in a step replaces its restarts. It needs write permission on `/zookeeper/config`. ' +
+      'By default no one has it, so set an ACL as the superuser (`superDigest`).',
     '',
     '### Before',
     '',
@@ -79,9 +79,9 @@ export function runbook(
       ...checksBefore(voters.length),
       ...ownAddresses.map(
         (key) =>
-          `\`${key}\` in \`zoo.cfg\` is an address of one server. Put its own there on each other one: with that of another machine it does not start.`,
+          `\`${key}\` in \`zoo.cfg\` is specific to one server. On each of the others, set it to that server’s own address: a server does not start with another machine’s address.`,
       ),
-      'Copy the latest snapshot and log of one server to a safe place.',
+      'Copy the latest snapshot and log from one server to a safe place.',
     ]),
     ...steps.flatMap(([title = '', ...lines_], at) => [
       '',
@@ -93,7 +93,7 @@ export function runbook(
     '### After',
     '',
     ...items([
-      'Give clients the new connect string, then restart them in your own time.',
+      'Give clients the new connect string, then restart them when convenient.',
       'Compare the plan with the live ensemble (*ZooKeeper: Compare Plan with Live Ensemble*).',
     ]),
   ];
@@ -102,13 +102,13 @@ export function runbook(
 /** Seen with ZooKeeper 3.8. */
 const SILENT_LEADER =
   'With `leaderServes=no` the leader answers `srvr` and `mntr` with “not currently serving requests”. ' +
-  'Ask its AdminServer instead, on its machine: `curl http://127.0.0.1:8080/commands/monitor` has `server_state` and `synced_followers`.';
+  'Query its AdminServer instead, from the same machine: `curl http://127.0.0.1:8080/commands/monitor` shows `server_state` and `synced_followers`.';
 
 /** What must hold before the first step. */
 export const checksBefore = (voters: number): string[] =>
   voters === 1
     ? [
-        'The server answers `srvr`. Note its `Zxid` and `Node count`: all its data must be there afterwards.',
+        'The server answers `srvr`. Note its `Zxid` and `Node count`: all its data must still be there afterward.',
       ]
     : [
         'Every server answers `srvr`, exactly one of them with `Mode: leader`.',

@@ -12,8 +12,8 @@ export const serverOf = (id: number, host: string): string =>
 function restarts(voters: number): string[] {
   return [
     'Restart the other servers with these lines, observers and followers first, **the leader last**. ' +
-      "After each: it answers `srvr` with its mode, and the leader's `zk_synced_followers` is what it was " +
-      `before. The last restart is an election: writes stall until a new leader answers, with ${voters - 1} in sync.`,
+      "After each restart, check that `srvr` reports the server's mode and that the leader's `zk_synced_followers` is the same as " +
+      `before. The last restart triggers an election: writes stall until a new leader responds, with ${voters - 1} in sync.`,
   ];
 }
 
@@ -43,17 +43,17 @@ export function pairStep(
 ): string[] {
   const old = serverOf(first, known?.line.host ?? '');
   return [
-    `Add ${serverOf(id, line.host)} to ${old}: 2 voters, 2 make a quorum`,
+    `Add ${serverOf(id, line.host)} to ${old}: 2 voters, quorum of 2`,
     ...items([
-      `Clients wait in this step. **Never start two servers without data first**: they would make a quorum, and server ${first} would lose its data when it joins them.`,
-      `Server ${first} is the one with the data: put \`myid\` with ${first} into its \`dataDir\`, and give it the written \`zoo.cfg\` and \`java.env\`.`,
-      `Put \`myid\` with ${id}, \`zoo.cfg\` and \`java.env\` on server ${id}, whose folders for data and logs are empty. In this step, both server lists are:`,
+      `Clients have to wait during this step. **Never start two servers without data first**: they would form a quorum, and server ${first} would lose its data when it joins them.`,
+      `Server ${first} is the one with the data: put \`myid\` with ${first} into its \`dataDir\`, and give it the generated \`zoo.cfg\` and \`java.env\`.`,
+      `Put \`myid\` with ${id}, \`zoo.cfg\` and \`java.env\` on server ${id}, whose data and log folders must be empty. In this step, both server lists are:`,
     ]),
     ...list(lines),
     ...items([
-      `Stop server ${first}; then start servers ${first} and ${id} together. Nothing answers before server ${first} runs with this list.`,
-      'One answers `srvr` with `Mode: leader`, the other one with `Mode: follower`. On both, `Zxid` is at least what was noted and ' +
-        '`Node count` is the same, but for ephemeral znodes of sessions that ended.',
+      `Stop server ${first}; then start servers ${first} and ${id} together. Neither responds until server ${first} runs with this list.`,
+      'One answers `srvr` with `Mode: leader`, the other with `Mode: follower`. On both, `Zxid` is at least the value you noted and ' +
+        '`Node count` is the same, except for ephemeral znodes of sessions that have ended.',
     ]),
   ];
 }
@@ -69,7 +69,7 @@ export function addStep({
   const withPort = clientPort === undefined ? [] : [`${text};${clientPort}`];
   const members = hasPort ? [text] : withPort;
   return [
-    `Add ${serverOf(id, line.host)}: ${voters} voters, ${majority(voters)} make a quorum`,
+    `Add ${serverOf(id, line.host)}: ${voters} voters, quorum of ${majority(voters)}`,
     ...items([
       `Put \`myid\` with ${id}, \`zoo.cfg\` and \`java.env\` on the new server. In this step, every server list is:`,
     ]),
@@ -91,15 +91,15 @@ export function removeStep(
   lines: readonly (readonly [number, string])[],
 ): string[] {
   return [
-    `Remove ${serverOf(id, host)}: ${voters} voters, ${majority(voters)} make a quorum`,
+    `Remove ${serverOf(id, host)}: ${voters} voters, quorum of ${majority(voters)}`,
     ...items([
-      'If it is the leader, restart it first, so that another one leads. Take it out of the connect strings of clients.',
+      'If it is the leader, restart it first so that another server takes over. Remove it from the clients’ connect strings.',
       'In this step, every server list is:',
     ]),
     ...list(lines),
     ...items([
       ...restarts(voters),
-      `Then stop server ${id}. Keep its data until the checks hold.`,
+      `Then stop server ${id}. Keep its data until the checks pass.`,
       `With reconfig instead of restarts: \`reconfig -remove ${id}\``,
     ]),
   ];
@@ -112,11 +112,11 @@ export function addObservers(observers: readonly PlannedServer[], isOneVoter: bo
     ...items([
       ...(isOneVoter
         ? [
-            'Restart the one voter with the list of all, and `myid` in its `dataDir`: alone it takes no observers.',
+            'Restart the only voter with the full server list, and with `myid` in its `dataDir`: a standalone server does not accept observers.',
           ]
         : []),
-      'Put `myid`, `zoo.cfg` and `java.env` on each and start it. It answers `srvr` with `Mode: observer`.',
-      'Add their lines to the lists of the other servers; they take effect at the next restart.',
+      'Put `myid`, `zoo.cfg` and `java.env` on each observer and start it. It answers `srvr` with `Mode: observer`.',
+      'Add their lines to the server list on the other servers; they take effect at the next restart.',
     ]),
   ];
 }
@@ -125,7 +125,7 @@ export function removeObservers(ids: readonly number[]): string[] {
   return [
     `Remove observers: ${ids.join(', ')}`,
     ...items([
-      'Take them out of the connect strings of clients, stop them, then remove their lines.',
+      'Remove them from the clients’ connect strings, stop them, then remove their lines.',
     ]),
   ];
 }

@@ -53,7 +53,7 @@ export function summary(
       : []),
     ...part('plan', [
       ...decisions(facts, planFile),
-      ...(list.isFixed ? section('The list of servers stays as it is', FIXED) : []),
+      ...(list.isFixed ? section('The server list was not changed', FIXED) : []),
       ...(keepsLogsWithData(parseZooCfg(zooCfg ?? '')) ? LOG_FOLDER : []),
       '',
       ...serverTable(servers),
@@ -88,15 +88,15 @@ function decisions(facts: PlanFacts, planFile: string): string[] {
     `# ${title}`,
     '',
     markdownText(planLine(facts, planFile)),
-    'What stands between the marks is written anew; notes of your own may stand around them.',
+    'Everything between the markers is regenerated; you can add your own notes outside them.',
     '',
     '## Goals',
     '',
-    ...table(['What', 'Planned', 'Wanted', ''], goals),
+    ...table(['Goal', 'Planned', 'Target', ''], goals),
     '',
     '## Results and reasons',
     '',
-    ...table(['What', 'Value', 'Because'], results),
+    ...table(['Result', 'Value', 'Reason'], results),
     ...section(
       'Improvements, the cheapest first',
       plan.advice.map(({ text }) => text),
@@ -113,7 +113,7 @@ function serverTable(servers: readonly PlannedServer[]): string[] {
     '## Servers',
     '',
     ...table(
-      ['Id', 'Address', 'Role', 'Zone'],
+      ['ID', 'Address', 'Role', 'Zone'],
       servers.map(({ id, line, zone }) => [
         String(id),
         markdownText(hostText(line.host)),
@@ -125,22 +125,22 @@ function serverTable(servers: readonly PlannedServer[]): string[] {
 }
 
 const FIXED = [
-  'It has groups or weights, which say who has a vote in a quorum. A server in no group keeps the others from ' +
-    'starting, so none was added or removed, and the list was not moved. Change it by hand, then write the files again.',
+  'It has groups or weights, which determine who votes in a quorum. A server that is not in a group keeps the others from ' +
+    'starting, so no servers were added or removed, and the list was not moved. Change it manually, then write the files again.',
 ];
 
 /** Seen with ZooKeeper 3.8: SnapDirContentCheckException. */
 const LOG_FOLDER = [
   '',
-  '## A folder of its own for the log',
+  '## A separate folder for the transaction log',
   '',
-  '`zoo.cfg` has a `dataDir` and no `dataLogDir`, so snapshots and logs lie together. It was left so: a server ' +
-    'that finds logs among its snapshots once `dataLogDir` is set does not start. To part them, one server at a ' +
+  '`zoo.cfg` has a `dataDir` and no `dataLogDir`, so snapshots and logs share a folder. This was not changed: a server ' +
+    'that finds logs among its snapshots once `dataLogDir` is set does not start. To separate them, do this on one server at a ' +
     'time, the leader last:',
   '',
   '1. Stop the server.',
-  `2. Move \`version-2/log.*\` of its \`dataDir\` to \`version-2\` in the new folder, such as \`${LOG_DIR}\`, for the same user. All else stays.`,
-  '3. Set `dataLogDir` to the new folder and start the server. Go on when it is in sync again.',
+  `2. Move \`version-2/log.*\` from its \`dataDir\` to \`version-2\` in the new folder, such as \`${LOG_DIR}\`, owned by the same user. Leave everything else in place.`,
+  '3. Set `dataLogDir` to the new folder and start the server. Continue when it is in sync again.',
 ];
 
 const section = (title: string, lines: readonly string[]): string[] =>

@@ -32,7 +32,7 @@ export function systemd(
   const lines = [
     reason(planLine(facts, planFile)),
     reason(
-      'Change it in a drop-in: systemctl edit. What stands between the marks is written anew.',
+      'Make changes in a drop-in (systemctl edit). Everything between the markers is regenerated.',
     ),
     '[Unit]',
     `Description=${unitText(`ZooKeeper server ${input.title}`)}`,
@@ -58,10 +58,10 @@ export function systemd(
     'ProtectSystem=strict',
     `ProtectHome=${hides(HOMES)}`,
     `PrivateTmp=${hides(TEMPORARY)}`,
-    reason('made by systemd for this user: /var/lib/zookeeper and /var/log/zookeeper'),
+    reason('created by systemd for this user: /var/lib/zookeeper and /var/log/zookeeper'),
     'StateDirectory=zookeeper',
     'LogsDirectory=zookeeper',
-    reason('folders of zoo.cfg; reconfig writes the dynamic file'),
+    reason('the folders set in zoo.cfg; reconfig writes the dynamic file'),
     `ReadWritePaths=${[...folders, CONF_DIR].map(writable).join(' ')}`,
     '',
     '[Install]',

@@ -13,23 +13,23 @@ export function tlsKeys(folder = TLS_DIR): ConfigKey[] {
     {
       key: `${prefix}.keyStore.location`,
       value: `${folder}/server.pem`,
-      reason: `key and certificate ${whose}; PLAN.md says how to make them`,
+      reason: `key and certificate ${whose}; PLAN.md explains how to create them`,
     },
     {
       key: `${prefix}.trustStore.location`,
       value: `${folder}/ca.pem`,
-      reason: 'the authority that signs who may connect',
+      reason: 'the CA whose certificates are allowed to connect',
     },
   ];
   return [
-    { key: 'secureClientPort', value: SECURE_PORT, reason: 'for clients with TLS' },
+    { key: 'secureClientPort', value: SECURE_PORT, reason: 'for TLS clients' },
     {
       key: 'serverCnxnFactory',
       value: 'org.apache.zookeeper.server.NettyServerCnxnFactory',
-      reason: 'the one that speaks TLS',
+      reason: 'required for TLS',
     },
     ...stores('ssl', 'for clients'),
-    { key: 'sslQuorum', value: 'true', reason: 'between servers as well' },
+    { key: 'sslQuorum', value: 'true', reason: 'use TLS between servers too' },
     ...stores('ssl.quorum', 'for the other servers'),
   ];
 }

@@ -51,14 +51,14 @@ export function stepReasons({ voters, planned }: VoterStep, how: StepCommands): 
     ...(voters === planned
       ? []
       : [
-          `${voters} voters on the way to ${planned}: two at once could elect two leaders and lose writes.`,
+          `${voters} voters in this step, ${planned} planned: adding or removing two at once could elect two leaders and lose writes.`,
           `Apply this, wait until all are in sync (${how.check}), then write the files again.`,
         ]),
     ...(voters > planned ? [how.removed] : []),
     ...(voters === 2 && planned >= 2
       ? [
-          `Where one server alone has the data until now: ${how.stop} first, then apply this. Both must`,
-          'start together with the list of two, whose quorum needs the one with the data. Clients wait meanwhile.',
+          `If a single server has held the data so far, run ${how.stop} first, then apply this. Both must`,
+          'start together with the two-server list, so that the quorum includes the server with the data. Clients have to wait until then.',
         ]
       : []),
   ];

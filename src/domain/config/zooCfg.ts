@@ -117,7 +117,8 @@ export const planLine = ({ input }: PlanFacts, planFile: string): string =>
     `Written from ${planFile}${input.title === '' ? '' : `, "${input.title}"`}, by ZooKeeper Workbench.`,
   );
 
-const MERGED = 'Lines that start so, and the keys below them, are written anew; all others stay.';
+const MERGED =
+  'Lines with this prefix, and the keys below them, are regenerated; all other lines are kept.';
 
 /** Keys with their reasons as comments. */
 export function keysText(header: readonly string[], keys: readonly ConfigKey[]): string {
@@ -140,7 +141,7 @@ function listOf(
     {
       key: 'dynamicConfigFile',
       value: `${CONF_DIR}/${dynamicFile}`,
-      reason: 'the servers; a file of its own, so that reconfig can keep it',
+      reason: 'the server list, in a separate file so that reconfig can update it',
     },
   ];
 }
@@ -150,7 +151,7 @@ function serverKeys(servers: readonly PlannedServer[]): ConfigKey[] {
     key: `server.${id}`,
     value: text,
     // The same whether the line was written just now or found in a file.
-    reason: `zone ${zone}${host === `zk${id}` ? `; if it is not called ${host}, put its address here` : ''}`,
+    reason: `zone ${zone}${host === `zk${id}` ? `; if its host name is not ${host}, put its address here` : ''}`,
   }));
 }
 

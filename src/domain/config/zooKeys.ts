@@ -169,9 +169,9 @@ export const ADMIN_KEYS: readonly ConfigKey[] = [
   {
     key: 'admin.enableServer',
     value: 'true',
-    reason: 'it tells checks who leads, also where the leader leaves clients to others',
+    reason: 'lets checks find the leader, even if the leader does not serve clients',
   },
-  { key: 'admin.serverAddress', value: '127.0.0.1', reason: 'only on its own machine' },
+  { key: 'admin.serverAddress', value: '127.0.0.1', reason: 'local connections only' },
 ];
 
 /**
@@ -197,7 +197,7 @@ export const ensembleKeys = (leaderServes: boolean): ConfigKey[] => [
 export const ALONE: ConfigKey = {
   key: 'standaloneEnabled',
   value: 'true',
-  reason: 'a server without a list serves alone',
+  reason: 'a server without a server list runs standalone',
 };
 
 /** Whether clients may use the leader, by the plan. */
@@ -207,7 +207,7 @@ export const leaderServes = ({ computed }: PlanFacts): boolean => computed.shape
 export const WORDS: ConfigKey = {
   key: '4lw.commands.whitelist',
   value: 'srvr,ruok,mntr,conf,cons,dump',
-  reason: 'read-only words that checks between steps and the Ensemble view ask for',
+  reason: 'read-only commands used by the runbook checks and the Ensemble view',
 };
 
 export const METRICS_PORT = 7000;
@@ -219,11 +219,15 @@ export const METRICS_KEYS: readonly ConfigKey[] = [
     value: 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
     reason: 'for the alert rules and the dashboard; a build without this class does not start',
   },
-  { key: 'metricsProvider.httpPort', value: METRICS_PORT, reason: 'where Prometheus asks' },
+  {
+    key: 'metricsProvider.httpPort',
+    value: METRICS_PORT,
+    reason: 'the port that Prometheus scrapes',
+  },
   {
     key: 'metricsProvider.exportJvmInfo',
     value: 'true',
-    reason: 'heap and open files, which have alerts',
+    reason: 'for the alerts on heap and open files',
   },
 ];
 

@@ -158,7 +158,7 @@ export function driftOfState(
       fix:
         hasUses(input) || other !== undefined
           ? undefined
-          : { value: observed, from: 'as the servers count them' },
+          : { value: observed, from: 'reported by the servers' },
     }),
   );
 }

@@ -76,7 +76,7 @@ class SnapshotReader {
     await bytes.need(16);
     const isSnapshot = bytes.buffer.subarray(0, 4).equals(MAGIC);
     if (!isSnapshot || bytes.buffer.readInt32BE(4) !== VERSION)
-      throw new DamagedError('no snapshot');
+      throw new DamagedError('not a snapshot');
     bytes.at = 16;
     // Sessions: those that matter own ephemeral znodes.
     for (let left = await bytes.int(); left > 0; left--) {
@@ -159,7 +159,7 @@ class SnapshotReader {
       await bytes.fill(DIGEST_BYTES + LAST_BYTES + 1);
     const length = bytes.available;
     if (![0, DIGEST_BYTES, LAST_BYTES, DIGEST_BYTES + LAST_BYTES].includes(length)) {
-      throw new DamagedError('no end');
+      throw new DamagedError('invalid end of snapshot');
     }
     if (length >= DIGEST_BYTES) {
       this.saw(await bytes.long());
@@ -182,7 +182,7 @@ class SnapshotReader {
   }
 
   private async slash(): Promise<void> {
-    if ((await this.text()) !== '/') throw new DamagedError('no end');
+    if ((await this.text()) !== '/') throw new DamagedError('invalid end of snapshot');
   }
 
   private saw(zxid: bigint): void {
@@ -229,14 +229,14 @@ async function* snappyBlocks(file: AsyncIterable<unknown>): AsyncGenerator<Buffe
   const packed = new ByteStream(bytesOf(file));
   await packed.need(SNAPPY_HEADER.length);
   if (!packed.buffer.subarray(0, SNAPPY_HEADER.length).equals(SNAPPY_HEADER)) {
-    throw new DamagedError('no snappy stream');
+    throw new DamagedError('not a snappy stream');
   }
   packed.at = SNAPPY_HEADER.length;
   for (;;) {
     if (packed.available === 0) await packed.fill(1);
     if (packed.available === 0) return;
     const length = await packed.int();
-    if (length < 0 || length > PACKED_BYTES) throw new DamagedError('no snappy block');
+    if (length < 0 || length > PACKED_BYTES) throw new DamagedError('not a snappy block');
     await packed.need(length);
     packed.at += length;
     yield unpackSnappy(packed.buffer.subarray(packed.at - length, packed.at), BLOCK_BYTES);

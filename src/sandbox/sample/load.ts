@@ -58,7 +58,7 @@ function levels(nodes: readonly SampleNode[]): PlacedNode[][] {
   const all = new Map<ZPath, PlacedNode>();
   for (const node of nodes) {
     const path = parsePath(node.path);
-    if (path === undefined) throw new Error(`The sample has no valid path ${node.path}`);
+    if (path === undefined) throw new Error(`Invalid path in the sample: ${node.path}`);
     for (const ancestor of lineage(path)) {
       if (ancestor !== ROOT && !all.has(ancestor)) all.set(ancestor, { path: ancestor });
     }

@@ -202,12 +202,12 @@ async function read({ session, target, path }: RequestedZnode): Promise<unknown>
   const { data } = await client.getData(path);
   const value = decodeValue(path, data, decodeRules(), zlibCodecs);
   const text = value.form === 'text' ? decodeUtf8(value.bytes) : undefined;
-  if (text === undefined) return { ...known, value: 'This is no text.' };
+  if (text === undefined) return { ...known, value: 'The value is not text.' };
   return { ...known, value: text.slice(0, MOST_TEXT), isCut: text.length > MOST_TEXT };
 }
 
 const hiddenBy = (level: string, id: string): string =>
-  `Hidden. The user can allow it: "zookeeperWorkbench.assistant": { "${id}": "${level}" } in the user settings.`;
+  `Hidden. The user can allow access by setting "zookeeperWorkbench.assistant": { "${id}": "${level}" } in the user settings.`;
 
 async function find(
   { text = '' }: Input,

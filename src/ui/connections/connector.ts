@@ -141,7 +141,7 @@ export class Connector implements Disposable {
     for (const [id, before] of this.opened) {
       const now = store.find(id);
       if (now && isSameLink(now, before)) continue;
-      log.info(`${id}: its settings have changed`);
+      log.info(`${id}: settings changed`);
       this.disconnect(id).catch((error: unknown) => log.error(`${id}: close`, error));
     }
   }

@@ -91,7 +91,7 @@ export class UndoFiles implements UndoStore {
         },
       );
     } catch (error) {
-      this.options.log.error('undo: nothing can be kept', error);
+      this.options.log.error('undo: cannot save undo data', error);
       return undefined;
     }
   }

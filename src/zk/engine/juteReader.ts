@@ -116,7 +116,7 @@ export class JuteReader {
 
   private skip(bytes: number): number {
     const at = this.at;
-    if (bytes > this.end - at) throw this.malformed(`${bytes} bytes wanted`);
+    if (bytes > this.end - at) throw this.malformed(`${bytes} bytes expected`);
     this.at = at + bytes;
     return at;
   }

@@ -117,7 +117,7 @@ function readResults(r: JuteReader, steps: readonly unknown[]): StepResult[] {
     const done = r.bool();
     r.int();
     if (done !== (results.length === steps.length)) {
-      throw new ZkError('MarshallingError', `multi: not ${steps.length} results`);
+      throw new ZkError('MarshallingError', `multi: expected ${steps.length} results`);
     }
     if (done) return results;
     results.push(readResult(r, type));
@@ -146,6 +146,6 @@ function readResult(r: JuteReader, type: number): StepResult {
     case OpCode.error:
       return { type: 'error', serverCode: r.int() };
     default:
-      throw new ZkError('MarshallingError', `multi: result of type ${type}`);
+      throw new ZkError('MarshallingError', `multi: unexpected result type ${type}`);
   }
 }

@@ -92,7 +92,7 @@ export class Members {
       this.votesBy = votes;
     } catch (error) {
       // Before 3.5 there is none, and an access list may hide it; no answer says nothing of either.
-      logger.debug(`configuration of the ensemble: ${messageOf(error)}`);
+      logger.debug(`ensemble configuration: ${messageOf(error)}`);
       if (!(error instanceof ZkError && error.serverCode !== undefined)) return;
     }
     if (forgotten === this.forgotten) this.foundAt = now();

@@ -67,7 +67,8 @@ export class Key {
     private readonly bytes: Uint8Array,
   ) {
     const kind = KINDS[type];
-    if (kind?.keyBytes !== bytes.length) throw new Error(`kerberos: no key of type ${type}`);
+    if (kind?.keyBytes !== bytes.length)
+      throw new Error(`kerberos: invalid key for encryption type ${type}`);
     this.kind = kind;
   }
 
@@ -84,11 +85,11 @@ export class Key {
   /** Throws `WrongKey` when the text was not encrypted with this key for this use. */
   decrypt(usage: number, data: Buffer): Buffer {
     const end = data.length - this.kind.macBytes;
-    if (end <= BLOCK) throw new Error('kerberos: an encrypted text is too short');
+    if (end <= BLOCK) throw new Error('kerberos: the ciphertext is too short');
     const cipher = data.subarray(0, end);
     const plain = decryptCts(this.derive(usage, ENCRYPTION), cipher);
     if (!timingSafeEqual(this.integrity(usage, plain, cipher), data.subarray(end))) {
-      throw new WrongKey('kerberos: a text is not encrypted with the right key');
+      throw new WrongKey('kerberos: the message was not encrypted with the expected key');
     }
     return plain.subarray(BLOCK);
   }
@@ -127,7 +128,7 @@ export async function keyOfPassword(
 ): Promise<Key> {
   const kind = KINDS[type];
   if (!kind || iterations < 1 || iterations > MOST_ITERATIONS) {
-    throw new Error(`kerberos: no key of type ${type} with ${iterations} iterations`);
+    throw new Error(`kerberos: cannot derive a key of type ${type} with ${iterations} iterations`);
   }
   const { label, keyBytes, hash } = kind;
   const salted = label ? Buffer.concat([Buffer.from(`${label}\0`), salt]) : salt;

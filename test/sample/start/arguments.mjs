@@ -4,8 +4,8 @@ export const USAGE = `npm start -- [options]
   Starts a sandbox with sample data and a VS Code with this extension, and prints the addresses.
   --real       a real ZooKeeper, from Debian's packages, instead of the sandbox in memory
   --desktop    an extension development host of the VS Code that "code" starts, not one for the browser
-  --port N     port of the workbench; a free one unless said
-  --no-churn   members of the sample stay as they are, and configs too
+  --port N     port of the workbench; a free one by default
+  --no-churn   keeps the sample's members and configs from changing
   --help       this text`;
 
 /** The command line can't be understood. */

@@ -85,7 +85,7 @@ async function endOfNpm() {
   while (process.ppid === shell && (await parentOf(shell)) === npm) {
     await sleep(500, undefined, { ref: false });
   }
-  return 'the end of npm';
+  return 'npm exited';
 }
 
 /** @param {number} pid */

@@ -36,11 +36,11 @@ export async function ensureChromium() {
   const chosen = process.env['CHROMIUM_PATH'];
   if (chosen) {
     if (await isExecutable(chosen)) return chosen;
-    throw new Error(`CHROMIUM_PATH names no program: ${chosen}`);
+    throw new Error(`CHROMIUM_PATH is not a program: ${chosen}`);
   }
   const found = await find();
   if (found) return found;
-  await ensureDebianPackages([PACKAGE], 'the tests in a browser (or set CHROMIUM_PATH)');
+  await ensureDebianPackages([PACKAGE], 'the browser tests (or set CHROMIUM_PATH)');
   const installed = await find();
   if (installed) return installed;
   throw new Error(`Debian package ${PACKAGE} is installed but there is no program "${PACKAGE}".`);

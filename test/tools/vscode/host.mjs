@@ -58,12 +58,12 @@ async function testResult(page, server) {
   await page.exposeFunction('codeAutomationExit', (/** @type {number} */ code) =>
     result.resolve(code),
   );
-  page.once('crash', () => fail('The browser page crashed before the tests had ended'));
-  page.once('close', () => fail('The browser page closed before the tests had ended'));
-  void server.exited.then(() => fail('The VS Code server ended before the tests'));
+  page.once('crash', () => fail('The browser page crashed before the tests finished'));
+  page.once('close', () => fail('The browser page closed before the tests finished'));
+  void server.exited.then(() => fail('The VS Code server exited before the tests finished'));
   const timer = setTimeout(() => {
     const shot = join(OUTPUT, 'host-timeout.png');
-    const what = `The tests gave no result within ${LIMIT_MS / 1000} s (what it looked like: ${shot})`;
+    const what = `The tests gave no result within ${LIMIT_MS / 1000} s (screenshot: ${shot})`;
     void page.screenshot({ path: shot, style: PAINTED, timeout: 5000 }).then(
       () => fail(what),
       () => fail(what),

@@ -162,7 +162,7 @@ function listeningPort(child, exited, logFile) {
     });
     void exited.then(() => {
       clearTimeout(timer);
-      fail('ended before it was ready');
+      fail('exited before it was ready');
     });
   });
 }

@@ -19,7 +19,7 @@ export async function classArchive(install) {
   const folder = await cached(
     name,
     `${files.join()} ${times.join()}`,
-    'an archive of classes',
+    'a Java class archive',
     async (parent) => {
       const [plan] = await planServers(1);
       if (!plan) return;

@@ -44,7 +44,9 @@ export async function ensureZooKeeper(version = process.env['ZKW_ZOOKEEPER']) {
   const missing = await missingJars();
   if (missing.size > 0) {
     const jars = [...missing].map(([jar, from]) => `${jar} (package ${from})`).join(', ');
-    throw new Error(`Java is there, but ZooKeeper test servers also need, in ${JARS}: ${jars}.`);
+    throw new Error(
+      `Java is installed, but ZooKeeper test servers also need, in ${JARS}: ${jars}.`,
+    );
   }
   const installed = [...JAR_PACKAGES.keys()].map((jar) => join(JARS, jar));
   const isInstalled =

@@ -17,7 +17,7 @@ const PYTHONS = ['/usr/bin/python3', 'python3'];
 export async function ensureKazoo() {
   const present = await findPython();
   if (present) return present;
-  await ensureDebianPackages([PACKAGE], 'the independent ZooKeeper client of the tests');
+  await ensureDebianPackages([PACKAGE], 'the tests’ independent ZooKeeper client');
   const installed = await findPython();
   if (installed) return installed;
   throw new Error('No Python 3 with the kazoo module found (Debian package python3-kazoo).');

@@ -34,7 +34,7 @@ export class JsonLines {
     createInterface(this.#child.stdout).on('line', (line) => this.#answer(line));
     this.#exited = once(this.#child, 'close');
     void this.#exited.then(
-      ([code]) => this.#failAll(`${program} ended with ${code}`),
+      ([code]) => this.#failAll(`${program} exited with ${code}`),
       (error) => this.#failAll(`${program} could not be started: ${error}`),
     );
   }
@@ -49,7 +49,7 @@ export class JsonLines {
     const id = ++this.#lastId;
     return new Promise((resolve, reject) => {
       if (this.#child.exitCode !== null || this.#child.signalCode !== null) {
-        return reject(new Error(`${method}: the process has ended`));
+        return reject(new Error(`${method}: the process has exited`));
       }
       const timer = setTimeout(() => {
         this.#waiting.delete(id);

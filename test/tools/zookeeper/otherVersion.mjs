@@ -30,7 +30,7 @@ export async function jarsOf(version) {
     unpack(release, parent),
   ).catch((error) => {
     const reason = /^E: .*/m.exec(error.stderr)?.[0] ?? error.message;
-    const message = `${what} for the tests comes from Debian's archive, and could not be had: ${reason}`;
+    const message = `${what} for the tests comes from Debian's archive and could not be downloaded: ${reason}`;
     throw new Error(message, { cause: error });
   });
   // The manifest of zookeeper.jar names the installed zookeeper-jute.jar, of the other version.
@@ -64,6 +64,6 @@ async function archive() {
   const release = /^VERSION_CODENAME=(\w+)$/m.exec(system)?.[1];
   const { stdout } = await run('apt-get', ['update', '--print-uris']);
   const address = new RegExp(`'(\\S+)dists/${release}/main/`).exec(stdout)?.[1];
-  if (!address) throw new Error('this machine has no package source of Debian');
+  if (!address) throw new Error('this machine has no Debian package source');
   return address;
 }

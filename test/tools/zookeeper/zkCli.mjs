@@ -25,7 +25,7 @@ export async function runZkCli(connectString, commands) {
   const code = await new Promise((resolve, reject) => {
     child.once('error', reject).once('close', resolve);
   });
-  if (code !== 0) throw new Error(`zkCli ended with ${code}: ${complained}`);
+  if (code !== 0) throw new Error(`zkCli exited with ${code}: ${complained}`);
   return `${printed}\n${complained}`
     .split('\n')
     .filter((line) => line && !line.startsWith('log4j:'));

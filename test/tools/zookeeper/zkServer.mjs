@@ -78,7 +78,7 @@ export class ZkServer {
   async waitUntil(stage) {
     const deadline = Date.now() + this.#startLimitMs;
     while (!(await this.#hasReached(stage))) {
-      if (!this.isRunning) throw await this.#failure('ended while starting');
+      if (!this.isRunning) throw await this.#failure('exited during startup');
       if (Date.now() > deadline) {
         throw await this.#failure(`was not ${stage} within ${this.#startLimitMs} ms`);
       }

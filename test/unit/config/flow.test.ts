@@ -159,9 +159,9 @@ describe('writing config files', () => {
     );
     const runbook = folder.files.get('conf/PLAN.md') ?? '';
     expect(runbook).toContain(
-      '### 1. Add server 2 (zk2) to server 1 (a.example): 2 voters, 2 make a quorum',
+      '### 1. Add server 2 (zk2) to server 1 (a.example): 2 voters, quorum of 2',
     );
-    expect(runbook).toContain('### 2. Add server 3 (zk3): 3 voters, 2 make a quorum');
+    expect(runbook).toContain('### 2. Add server 3 (zk3): 3 voters, quorum of 2');
   });
 
   it('says at the end what to do before the next voter, and what else was left as it is', async () => {

@@ -27,7 +27,7 @@ describe('a first installation', () => {
       '\nserver.2=10.0.0.2:2888:3888:participant;2181\n',
     );
     expect(files.get('PLAN.md')).toContain(
-      'Clients connect to `a.example:2181,10.0.0.2:2181,zk3:2181`. Those in Java need `-Djute.maxbuffer=4194304`.',
+      'Clients connect to `a.example:2181,10.0.0.2:2181,zk3:2181`. Java clients need `-Djute.maxbuffer=4194304`.',
     );
   });
 

@@ -153,7 +153,7 @@ describe('merge', () => {
     const existing = new Map([['java.env', own]]);
     const process = Math.ceil(heap * 1.25) + 128;
     expect(mergedOf(facts, 'java.env', existing)).toMatch(
-      new RegExp(`the plan would have 1024\\.[^]*\\nZK_SERVER_HEAP=${heap}\\n[^]*-Xms${heap}m`),
+      new RegExp(`the plan calls for 1024\\.[^]*\\nZK_SERVER_HEAP=${heap}\\n[^]*-Xms${heap}m`),
     );
     const limits = [
       ['docker-compose.yml', `mem_limit: ${process}m`],
@@ -316,7 +316,7 @@ describe('merge', () => {
       if (isProblems(facts)) throw new Error(facts[0]?.message);
       return filesOf(facts).find(({ path }) => path.startsWith('pool/'))?.text ?? '';
     };
-    expect(textWith(addresses(count - 1))).toContain('belong in pool.serverAddresses of the plan');
+    expect(textWith(addresses(count - 1))).toContain('in the plan’s pool.serverAddresses');
     expect(textWith(addresses(count))).not.toContain('serverAddresses');
   });
 

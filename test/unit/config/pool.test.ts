@@ -30,13 +30,13 @@ describe('pool configuration', () => {
   hash: murmur
   hash_tag: "{}"
   distribution: ketama
-  # Ejecting a server moves its keys while it is away: false keeps every key where it is.
+  # Ejecting a server moves its keys while it is down; false keeps every key where it is.
   auto_eject_hosts: false
   timeout: 5000
   servers:
     - 10.0.0.1:11211:2
     - cache-2.example.com:11211:1
-    # 10.0.0.3:11211 takes no keys
+    # 10.0.0.3:11211 receives no keys
 `,
     );
   });

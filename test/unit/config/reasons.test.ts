@@ -55,7 +55,7 @@ describe('reasons beside values that miss a goal', () => {
     ['docker-compose.yml', 'nofile:'],
   ])('says it of open files in %s', (path, start) => {
     const [fine, short] = reasons(path, start);
-    expect(fine).toMatch(/306 connections at one server/);
+    expect(fine).toMatch(/306 connections on one server/);
     expect(short).toMatch(/below the 406 files that 306 connections .* will be refused/);
   });
 
@@ -71,18 +71,18 @@ describe('reasons beside values that miss a goal', () => {
     ['kubernetes.yml', 'requests:'],
   ])('says in %s that the process needs more than the server has', (path, start) => {
     const [fine, short] = reasons(path, start);
-    expect(fine).toMatch(/and 128 MiB(; a server must not swap)?$/);
-    expect(short).toMatch(/more than the 600 MiB of a server in the plan/);
+    expect(fine).toMatch(/plus 128 MiB(; a server must not swap)?$/);
+    expect(short).toMatch(/more than the 600 MiB per server in the plan/);
   });
 
   it('says what the heap leaves', () => {
     const [fine, short] = reasons('java.env', 'ZK_SERVER_HEAP=');
-    expect(fine).toContain('The rest of 8 GiB is for the page cache');
-    expect(short).toMatch(/More than the 600 MiB/);
+    expect(fine).toContain('The rest of the 8 GiB is for the page cache');
+    expect(short).toMatch(/The heap exceeds a server’s 600 MiB/);
     const none = fileOf(
       filesOf(sampleFacts('metadata', { memoryBytes: 512 * 2 ** 20 })),
       'java.env',
     );
-    expect(reasonOf(none.text, 'ZK_SERVER_HEAP=')).toMatch(/More than the 512 MiB|All of the 512/);
+    expect(reasonOf(none.text, 'ZK_SERVER_HEAP=')).toMatch(/The heap exceeds a server’s 512 MiB/);
   });
 });

@@ -36,8 +36,8 @@ describe('the runbook', () => {
     const lines = way(servers(1, 2, 3), 5);
     expect(steps(lines)).toEqual([
       '### Before',
-      '### 1. Add server 4 (zk4): 4 voters, 3 make a quorum',
-      '### 2. Add server 5 (zk5): 5 voters, 3 make a quorum',
+      '### 1. Add server 4 (zk4): 4 voters, quorum of 3',
+      '### 2. Add server 5 (zk5): 5 voters, quorum of 3',
       '### After',
     ]);
     expect(lists(lines)).toEqual([
@@ -46,7 +46,7 @@ describe('the runbook', () => {
     ]);
     const text = lines.join('\n');
     expect(text.match(/\*\*the leader last\*\*/g)).toHaveLength(2);
-    expect(text).toContain('until a new leader answers, with 4 in sync');
+    expect(text).toContain('until a new leader responds, with 4 in sync');
     expect(text).toContain('reconfig -add 5=zk5:2888:3888:participant;2181');
   });
 
@@ -54,8 +54,8 @@ describe('the runbook', () => {
     const lines = way(servers(1, 2, 3, 4, 9, 100, 101), 3);
     expect(steps(lines)).toEqual([
       '### Before',
-      '### 1. Remove server 9 (h9): 4 voters, 3 make a quorum',
-      '### 2. Remove server 4 (h4): 3 voters, 2 make a quorum',
+      '### 1. Remove server 9 (h9): 4 voters, quorum of 3',
+      '### 2. Remove server 4 (h4): 3 voters, quorum of 2',
       '### 3. Remove observers: 101, 100',
       '### After',
     ]);
@@ -79,8 +79,8 @@ describe('the runbook', () => {
     const lines = way(servers(1), 3);
     expect(steps(lines)).toEqual([
       '### Before',
-      '### 1. Add server 2 (zk2) to server 1 (h1): 2 voters, 2 make a quorum',
-      '### 2. Add server 3 (zk3): 3 voters, 2 make a quorum',
+      '### 1. Add server 2 (zk2) to server 1 (h1): 2 voters, quorum of 2',
+      '### 2. Add server 3 (zk3): 3 voters, quorum of 2',
       '### After',
     ]);
     const [before = '', first = '', second = ''] = lines.join('\n').split('### ').slice(1);
@@ -111,9 +111,9 @@ describe('the runbook', () => {
     const how = { leaderServes: true, clientPort: 2181 };
     const text = change === undefined ? '' : runbook(change, planned, how).join('\n');
     expect(text).toMatch(
-      /### 1\. Add observers: .*\n\n- Restart the one voter with the list of all/,
+      /### 1\. Add observers: .*\n\n- Restart the only voter with the full server list/,
     );
-    expect(way(servers(1, 2, 3), 5).join()).not.toContain('Restart the one voter');
+    expect(way(servers(1, 2, 3), 5).join()).not.toContain('Restart the only voter');
   });
 
   it('gives reconfig the third port that it needs, and says what right it needs', () => {
@@ -128,12 +128,12 @@ describe('the runbook', () => {
     const text = way(known, 5).join('\n');
     expect(text).toContain('`reconfig -add 4=zk4:2888:3888:participant;2182`');
     expect(text).toContain('server.4=zk4:2888:3888:participant\n');
-    expect(text).toContain('right to write `/zookeeper/config`');
+    expect(text).toContain('write permission on `/zookeeper/config`');
   });
 
   it('says where to ask a leader that does not serve', () => {
     expect(way(servers(1, 2, 3), 5).join()).not.toContain('AdminServer');
-    expect(way(servers(1, 2, 3), 5, false).join()).toContain('Ask its AdminServer instead');
+    expect(way(servers(1, 2, 3), 5, false).join()).toContain('Query its AdminServer instead');
   });
 
   it('is not there for a first ensemble nor without a change', () => {

@@ -211,7 +211,7 @@ describe('kubernetes.yml', () => {
     }
   });
 
-  it('keeps the disks of the set that is there, and says what the plan would have', () => {
+  it('keeps the disks of the set that is there, and says what the plan calls for', () => {
     const sizes = (text: string) =>
       setsOf(text)[0]?.spec.volumeClaimTemplates.map(({ spec }) => spec.resources.requests.storage);
     const first = yamlOf('kubernetes.yml', sampleFacts('queue'));
@@ -222,7 +222,9 @@ describe('kubernetes.yml', () => {
     expect(sizes(again)).toEqual(['50Gi', '10Gi']);
     const wanted = sizes(yamlOf('kubernetes.yml', facts))?.[1] ?? '';
     expect(wanted).not.toBe('10Gi');
-    expect(again).toContain(`the plan would have ${wanted}, but a StatefulSet keeps its claims`);
+    expect(again).toContain(
+      `the plan calls for ${wanted}, but a StatefulSet’s claim templates cannot be changed`,
+    );
     expect(again).toContain('kubectl edit pvc datalog-zookeeper-0 and so on');
     expect(mergedOf(facts, 'kubernetes.yml', new Map([['kubernetes.yml', again]]))).toBe(again);
   });

@@ -55,7 +55,7 @@ describe('a zoo.cfg without a list', () => {
     ]);
     expect(keysOf(files['zoo.cfg'], /clientPort/)).toEqual(['clientPort=2182']);
     expect(files['PLAN.md']).toContain(
-      '### 1. Add server 2 (zk2) to server 1 (zk1): 2 voters, 2 make a quorum',
+      '### 1. Add server 2 (zk2) to server 1 (zk1): 2 voters, quorum of 2',
     );
     expect(files['PLAN.md']).toContain('reconfig -add 3=zk3:2888:3888:participant;2182');
     expect(after(files)).toEqual(files);
@@ -64,7 +64,9 @@ describe('a zoo.cfg without a list', () => {
   it('may have an address that the others must not copy', () => {
     const planWith = (address: string) =>
       after({ 'zoo.cfg': `${own}clientPortAddress=${address}\n` })['PLAN.md'];
-    expect(planWith('10.0.0.5')).toContain('`clientPortAddress` in `zoo.cfg` is an address');
+    expect(planWith('10.0.0.5')).toContain(
+      '`clientPortAddress` in `zoo.cfg` is specific to one server',
+    );
     expect(planWith('127.0.0.1')).not.toContain('clientPortAddress');
   });
 
@@ -140,7 +142,7 @@ describe('the log of a server with data', () => {
   it('stays where it is; PLAN.md says how it moves', () => {
     const files = after({ 'zoo.cfg': 'dataDir=/srv/zk\n' });
     expect(keysOf(files['zoo.cfg'], /^data/)).toEqual(['dataDir=/srv/zk']);
-    expect(files['PLAN.md']).toContain('Move `version-2/log.*` of its `dataDir`');
+    expect(files['PLAN.md']).toContain('Move `version-2/log.*` from its `dataDir`');
     expect(after(files)).toEqual(files);
   });
 
@@ -158,7 +160,7 @@ describe('a server that calls itself 0.0.0.0', () => {
     const list = 'server.1=0.0.0.0:2888:3888;2181\nserver.2=b:2888:3888\nserver.3=c:2888:3888\n';
     const files = after({ 'zoo.cfg': `dataDir=/zk\n${list}` });
     expect(files['zoo.cfg.dynamic']).toContain(
-      'if it is not called zk1, put its address here\nserver.1=zk1:2888:3888:participant;2181\n',
+      'if its host name is not zk1, put its address here\nserver.1=zk1:2888:3888:participant;2181\n',
     );
     expect(files['PLAN.md']).not.toContain('## Runbook');
   });
@@ -314,7 +316,7 @@ describe('a list with groups or weights', () => {
         expect(keysOf(files[file], LIST)).toEqual(names ? [named] : had);
       }
       expect(files['zoo.cfg']).toContain('\ntickTime=2000\n');
-      expect(files['PLAN.md']).toContain('## The list of servers stays as it is');
+      expect(files['PLAN.md']).toContain('## The server list was not changed');
       expect(files['PLAN.md']).not.toContain('## Runbook');
       expect(files['PLAN.md']).not.toContain('zk4');
       const { notes } = writtenOf(five, { targets, existing: new Map(Object.entries(existing)) });

@@ -65,7 +65,7 @@ describe.each([COMPOSE, KUBERNETES])('the voters of %s', (path) => {
       const step = { kind: 'step', path, before, voters: size, planned: to };
       expect(stepOf(notes, path)).toEqual(step);
       const text = textIn(folder, path);
-      expect(text.includes(`${size} voters on the way to ${to}`)).toBe(size !== to);
+      expect(text.includes(`${size} voters in this step, ${to} planned`)).toBe(size !== to);
     }
     const { notes, kinds } = await write(folder, planOf(to));
     expect(notes).toEqual([]);
@@ -121,9 +121,9 @@ describe('the voters of ClickHouse Keeper', () => {
       const ids = Array.from({ length: size }, (_, at) => String(at + 1));
       expect([...voters].map(([, id]) => id)).toEqual(ids);
       const plan = textIn(folder, 'PLAN.md');
-      expect(plan).not.toContain('Start all, in any order');
+      expect(plan).not.toContain('Start all servers, in any order');
       expect(plan.includes(first)).toBe(size === sizes[0]);
-      expect(plan.includes(`${size} voters on the way to ${to}`)).toBe(size !== to);
+      expect(plan.includes(`${size} voters, and the target is ${to}`)).toBe(size !== to);
     }
     const { notes, kinds } = await write(folder, planOf(to), options);
     expect(notes).toEqual([]);
@@ -136,10 +136,10 @@ describe('a file on the way to the plan', () => {
     const folder = await folderOf(3);
     await write(folder, planOf(5));
     expect(textIn(folder, KUBERNETES)).toMatch(
-      /# \[plan\] 4 voters on the way to 5: two at once could elect two leaders and lose writes\.\n.*\(kubectl rollout status statefulset\/shop\), then write the files again\.\n {2}replicas: 4\n/,
+      /# \[plan\] 4 voters in this step, 5 planned: adding or removing two at once could elect two leaders and lose writes\.\n.*\(kubectl rollout status statefulset\/shop\), then write the files again\.\n {2}replicas: 4\n/,
     );
     expect(textIn(folder, COMPOSE)).toMatch(
-      /# \[plan\] 4 voters on the way to 5:.*\n.*docker compose ps.*\n {2}ZOO_SERVERS: /,
+      /# \[plan\] 4 voters in this step, 5 planned:.*\n.*docker compose ps.*\n {2}ZOO_SERVERS: /,
     );
     const alone = await folderOf(1);
     await write(alone, planOf(3));

@@ -68,7 +68,7 @@ test.each([2, 4])('%i results for three steps are no answer', (count) => {
     if (i < count) w.int(0);
   }
   const steps = Array(3).fill({ type: 'getData', path: '/' }) as ReadStep[];
-  expect(() => multiRead.read(JuteReader.of(w.take()), steps)).toThrow('not 3 results');
+  expect(() => multiRead.read(JuteReader.of(w.take()), steps)).toThrow('expected 3 results');
 });
 
 describe('writes what a server expects', () => {

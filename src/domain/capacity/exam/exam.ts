@@ -35,48 +35,48 @@ export const UNITS: Readonly<Record<PromiseName, Unit>> = {
 const MARKS = ['kept', 'missed', 'unknown'] as const;
 const ENDS = ['nobody', 'itself', 'user', 'server', 'error'] as const;
 
-const point = group('Mean seconds of a write at so many operations a second.', {
+const point = group('Mean write latency in seconds at a given number of operations per second.', {
   perSecond: real('Reads and writes.'),
-  seconds: real('Mean time of a write.'),
+  seconds: real('Mean write latency.'),
 });
 
 /** The form of a `*.zkexam.json`. Rates are per second, times in seconds. */
-const EXAM_FIELD = group('How a plan did on one machine.', {
-  version: whole('Version of this form.', { least: 1, most: 1 }),
-  at: text('When it began, ISO 8601.'),
-  live: text('The ensemble, where it was one that others use too.', { default: '' }),
-  machine: group('What the machine did before the load that is marked.', {
-    processors: whole('Processors for servers and load together.'),
-    otherWork: share('Part of their time that other programs took before.'),
-    fsync: real('Mean time until a majority of the logs has an fsync behind it.'),
+const EXAM_FIELD = group('Results of testing a plan on one machine.', {
+  version: whole('Version of this file format.', { least: 1, most: 1 }),
+  at: text('Start time, in ISO 8601 format.'),
+  live: text('The ensemble, if it was a live one shared with others.', { default: '' }),
+  machine: group('Measurements of the machine, taken before the graded load.', {
+    processors: whole('Processors shared by the servers and the load.'),
+    otherWork: share('Share of CPU time that other programs used beforehand.'),
+    fsync: real('Mean time until a majority of the logs have completed an fsync.'),
     fsyncVariation: real('Its variance divided by its squared mean.'),
-    roundTrip: real('Mean time of a read without other load.'),
+    roundTrip: real('Mean read latency without other load.'),
     serverRoundTrip: real('Median time from a server to the leader and back.'),
-    write: real('Mean time of a write when there are few.'),
-    slowWrite: real('Time that 90 % of these stay below.'),
-    reads: real('Reads at saturation, of all servers. Of a live ensemble, what it did already.'),
-    writes: real('Writes, likewise.'),
+    write: real('Mean write latency under light load.'),
+    slowWrite: real('90th percentile of that latency.'),
+    reads: real('Reads at saturation, across all servers. For a live ensemble, its existing load.'),
+    writes: real('The same for writes.'),
     mixed: real('Operations at saturation, half of them reads.'),
   }),
-  load: group('The load of the plan, with enough writes to measure.', {
+  load: group('The planned load, with enough writes to measure.', {
     reads: real('Reads.'),
     writes: real('Writes.'),
   }),
   promises: list(
-    'Predictions, written down before that load.',
-    group('One of them.', {
-      name: choice('What is promised.', PROMISES),
-      planned: open('By the plan, on its own hardware. Left out, it says nothing of it.'),
-      predicted: open('By the same model for this machine. Left out, it is beyond its limits.'),
-      measured: open('Left out, it was not measured.'),
-      mark: choice('How it ended.', MARKS, 'unknown'),
+    'Predictions, recorded before that load.',
+    group('One prediction.', {
+      name: choice('The predicted quantity.', PROMISES),
+      planned: open('The plan’s value, for the planned hardware. Omitted if the plan has none.'),
+      predicted: open('The same model’s value for this machine. Omitted if beyond its limits.'),
+      measured: open('Omitted if not measured.'),
+      mark: choice('The outcome.', MARKS, 'unknown'),
     }),
   ),
-  model: list('The curve that is predicted.', point),
-  measured: list('The curve that was measured.', point),
-  ended: group('How it ended.', {
-    by: choice('By whom.', ENDS, 'nobody'),
-    message: text('What was said.', { default: '' }),
+  model: list('The predicted curve.', point),
+  measured: list('The measured curve.', point),
+  ended: group('How the run ended.', {
+    by: choice('Who or what ended it.', ENDS, 'nobody'),
+    message: text('The accompanying message.', { default: '' }),
   }),
 });
 

@@ -165,7 +165,7 @@ function costsOf(input: EnsembleInput) {
   const preset = HARDWARE.find(({ id }) => id === input.hardware);
   const reads = input.measuredReadsPerServerPerSecond;
   const writes = input.measuredWritesPerSecond;
-  if (preset === undefined) throw new RangeError('The parser lets known hardware through only.');
+  if (preset === undefined) throw new RangeError('The parser accepts only known hardware.');
   const costs = calibratedCosts(preset.costs, {
     ...(reads > 0 ? { readsPerServer: reads } : {}),
     ...(writes > 0 ? { writes: { voters: 3, perSecond: writes } } : {}),

@@ -21,7 +21,7 @@ export function planSchema(): Schema {
     ...inputs,
     properties: {
       $schema: { description: 'This schema.', type: 'string' },
-      version: { description: 'Version of this form.', const: DOCUMENT_VERSION },
+      version: { description: 'Version of this file format.', const: DOCUMENT_VERSION },
       ...inputs.properties,
       measured: schemaOf(MEASURED_FIELD),
     },

@@ -53,7 +53,7 @@ payment.label=Bezahlung \\u00fcber Karte
 `;
 
 const RATE_LIMITS_PROPERTIES = `\
-# Requests per second and client
+# Requests per second per client
 anonymous=20
 customer=100
 partner=1000

@@ -29,7 +29,7 @@ export class ModelPages {
         const bytes = await vscode.workspace.fs.readFile(this.uriOf(file));
         texts.set(file, new TextDecoder().decode(bytes));
       }),
-    ).catch((error: unknown) => this.log.error('pages of models', error));
+    ).catch((error: unknown) => this.log.error('model pages', error));
     return modelSummaries(texts);
   }
 
