@@ -189,12 +189,12 @@ export function adviceSection({ plan, figures }: Parts): HTMLElement {
   const { advice } = plan;
   if (advice.length === 0) {
     return section(
-      l10n.t('Improvements, the cheapest first'),
+      l10n.t('Improvements, cheapest first'),
       element('p', { className: 'note' }, l10n.t('No significant improvements found.')),
     );
   }
   return section(
-    l10n.t('Improvements, the cheapest first'),
+    l10n.t('Improvements, cheapest first'),
     element('ol', { className: 'advice' }, ...advice.map((one) => adviceItem(one, figures))),
   );
 }

@@ -107,7 +107,7 @@ export async function startSandbox(options: SandboxOptions): Promise<Sandbox> {
   });
   let isStopped = false;
   let isOver = false;
-  let why = l10n.t('the worker thread has ended');
+  let why = l10n.t('the worker thread exited');
   worker.on('error', (error) => (why = String(error)));
   worker.on('exit', () => {
     isOver = true;

@@ -109,13 +109,13 @@ describe('the sandbox of a window', () => {
     const ended = { workerFile: OBEDIENT, port: 0, content: 'empty' } as const;
     const one = await startSandbox({ ...ended, onProblem: () => {}, onEnd: () => {} });
     await one.stop();
-    await expect(one.ask('size')).rejects.toThrow('the worker thread has ended');
+    await expect(one.ask('size')).rejects.toThrow('the worker thread exited');
   });
 
   it('leaves no row behind when its thread ends by itself', async () => {
     const one = open(OBEDIENT, { pick: 'Nothing' });
     await one.start();
-    await expect(one.reset()).rejects.toThrow('the worker thread has ended');
+    await expect(one.reset()).rejects.toThrow('the worker thread exited');
     expect(shown).toBeUndefined();
     expect(user.notices[0]?.message).toMatch(/^The sandbox stopped unexpectedly/);
     await one.start();

@@ -98,7 +98,7 @@ function decisions(facts: PlanFacts, planFile: string): string[] {
     '',
     ...table(['Result', 'Value', 'Reason'], results),
     ...section(
-      'Improvements, the cheapest first',
+      'Improvements, cheapest first',
       plan.advice.map(({ text }) => text),
     ),
     ...section(

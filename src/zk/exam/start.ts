@@ -33,7 +33,7 @@ export async function runExam(
   try {
     return await new Promise<Exam>((resolve, reject) => {
       worker.once('error', reject);
-      worker.once('exit', () => reject(new Error(l10n.t('the worker thread has ended'))));
+      worker.once('exit', () => reject(new Error(l10n.t('the worker thread exited'))));
       worker.on('message', (message: FromExam) => {
         if (message.type === 'step') onStep(message.step);
         else if (message.type === 'done') resolve(message.exam);

@@ -73,7 +73,7 @@ export function planText(
       `    ${because}`,
     ]),
     '',
-    l10n.t('Improvements, the cheapest first'),
+    l10n.t('Improvements, cheapest first'),
     ...(advice.length === 0
       ? [`  ${l10n.t('none found')}`]
       : advice.map((one) => `  ${adviceText(one)}`)),
