@@ -37,7 +37,7 @@ describe('zkw plan', () => {
     expect(stdout).toMatch(/pool\.servers +15 /);
     expect(stdout).toMatch(/Limited by utilization/);
     expect(stdout).toMatch(/ensemble\.voters +3 /);
-    expect(stdout).toMatch(/Improvements, the cheapest first\n {2}\[/);
+    expect(stdout).toMatch(/Improvements, cheapest first\n {2}\[/);
   });
 
   it('speaks Chinese where the terminal does, but not to programs', async () => {
