@@ -187,6 +187,17 @@ export const pictures = (scene: () => Pick<Scene, 'workbench' | 'kazoo'>) =>
       await expect.poll(samples).toBeGreaterThan(before);
     });
 
+    it('has each chart right below its title, also beside one without a hint', async () => {
+      type Box = { offsetTop: number; children: ArrayLike<{ offsetTop: number }> };
+      const gaps = await page()
+        .locator('figure')
+        .evaluateAll((figures: Box[]) =>
+          figures.map(({ offsetTop, children }) => (children[2]?.offsetTop ?? NaN) - offsetTop),
+        );
+      expect(gaps).toHaveLength(CHARTS.length);
+      expect(Math.max(...gaps)).toBeLessThan(100);
+    });
+
     it('has a crosshair that goes from sample to sample by keyboard', async () => {
       const chart = page().getByRole('slider', { name: /^Connections/ });
       await chart.focus();
