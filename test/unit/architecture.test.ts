@@ -362,7 +362,9 @@ describe('manifest', () => {
   it('says texts in the one way that their exporter finds', () => {
     const wrong = files.filter((file) => {
       const code = readFileSync(join(project, file), 'utf8');
-      return /\bl10n\.t\((?!\s*['"])|import (?!\* as l10n )[^;]*'@vscode\/l10n'/.test(code);
+      return /\bl10n\.t\b(?!\(\s*['"])|= l10n;|import (?!\* as l10n )[^;]*'@vscode\/l10n'/.test(
+        code,
+      );
     });
     expect(wrong).toEqual([]);
   });

@@ -41,7 +41,7 @@ export function ringStrings() {
     keysMove: l10n.t('of {0} keys move'),
     needlessly: l10n.t('{0} unnecessarily'),
     hadTo: l10n.t('none unnecessarily'),
-    fullestThen: l10n.t('most loaded afterward: {0}, {1}'),
+    fullestThen: l10n.t('new maximum: {0}, {1}'),
     whyPopular: l10n.t('Some of its keys are requested more often than others.'),
     whySimilar: l10n.t(
       'Many of these keys have similar hashes. Another hash function may spread them better.',

@@ -200,7 +200,7 @@ describe('metadata, queue and database', () => {
     expect(valueOf(write, 'database.write.p99')).toBeLessThan(valueOf(two, 'pool.response.p99'));
     const because = two.results.find(({ name }) => name === 'database.read.p99')?.because;
     expect(because).toMatch(/^a read waits for all of the 2 nearest copies/);
-    expect(JSON.stringify(one.results)).not.toMatch(/\b1 copies|\b1\. fastest/);
+    expect(JSON.stringify(one.results)).not.toMatch(/\b1 (?:nearest )?copies/);
   });
 
   test('a database waits for the quorum, and larger quorums wait longer', () => {

@@ -130,7 +130,7 @@ describe('its answer', () => {
     const ketama = snapshotFor({ whatIf });
     const moved = sentence(ketama, partsOf(ketama, undefined));
     expect(moved).toMatch(
-      /^\d+\.\d % of the hash space moves · none unnecessarily · most loaded afterward: /,
+      /^\d+\.\d % of the hash space moves · none unnecessarily · new maximum: /,
     );
     const haproxy = snapshotFor({ whatIf, preset: 'haproxy-consistent' });
     const parts = partsOf(haproxy, undefined);
