@@ -30,7 +30,7 @@ export async function measureFor<T>(
       signal,
       ({ seconds: passed, writes }) =>
         tell(
-          l10n.t('{0} s, {1} writes seen', Math.round(passed), writes ?? 0),
+          l10n.t('{0} s, writes seen: {1}', Math.round(passed), writes ?? 0),
           Math.min(100, (100 * passed) / (seconds ?? ENOUGH_SECONDS)),
         ),
       seconds,
