@@ -76,11 +76,12 @@ class Reader {
   ) {
     const names = Object.keys(value);
     if (names.length > most) {
-      const message = l10n.t('{0} has more entries than the limit of {1}.', where, most);
-      this.report('badValue', where, message);
+      this.report('badValue', where, () =>
+        l10n.t('{0} has more entries than the limit of {1}.', where, most),
+      );
     }
     const entries = names.slice(0, most).flatMap((name) => {
-      const at = kind === 'list' ? `${where}[${name}]` : inside(where, name);
+      const at = kind === 'list' ? `${where}[${name}]` : inside(where, escaped(name));
       const read = this.read(item, value[name], at);
       return read === undefined ? [] : [[name, read] as const];
     });
@@ -91,14 +92,12 @@ class Reader {
     const others = allowsOthers
       ? []
       : Object.keys(value).filter((one) => !Object.hasOwn(fields, one));
-    for (const name of others.slice(0, MAX_PROBLEMS - this.problems.length)) {
-      const known = nearestName(name, Object.keys(fields)) ?? '';
-      const at = inside(where, name);
-      this.report(
-        'unknownField',
-        at,
-        l10n.t('{0} is not recognized. Did you mean {1}?', at, known),
-      );
+    for (const name of others) {
+      const at = inside(where, escaped(name));
+      this.report('unknownField', at, () => {
+        const known = nearestName(name, Object.keys(fields)) ?? '';
+        return l10n.t('{0} is not recognized. Did you mean {1}?', at, known);
+      });
     }
     const read: Record<string, unknown> = {};
     let isComplete = true;
@@ -119,23 +118,22 @@ class Reader {
     if (field.kind === 'group') return this.group(field, {}, where);
     if (!isRequired(field)) return field.kind === 'list' ? [] : {};
     if (field.help === '' || field.kind === 'oneOf') return this.wrong(field, undefined, where);
-    return this.report('missing', where, l10n.t('{0} is missing: {1}', where, field.help));
+    return this.report('missing', where, () => l10n.t('{0} is missing: {1}', where, field.help));
   }
 
   private wrong(field: Field, value: unknown, where: string): undefined {
-    const name = where === '' ? l10n.t('The document') : where;
-    const expected = field.rule?.expected ?? expectedOf(field, where);
-    const message =
-      value === undefined
-        ? l10n.t('{0} is missing. Expected: {1}.', name, expected)
-        : this.hidesValues
-          ? l10n.t('{0} is not valid. Expected: {1}.', name, expected)
-          : l10n.t('{0} is {1}. Expected: {2}.', name, clip(shown(value)), expected);
-    return this.report('badValue', where, message);
+    return this.report('badValue', where, () => {
+      const name = where === '' ? l10n.t('The document') : where;
+      const expected = field.rule?.expected ?? expectedOf(field, where);
+      if (value === undefined) return l10n.t('{0} is missing. Expected: {1}.', name, expected);
+      if (this.hidesValues) return l10n.t('{0} is not valid. Expected: {1}.', name, expected);
+      return l10n.t('{0} is {1}. Expected: {2}.', name, clip(shown(value)), expected);
+    });
   }
 
-  private report(code: string, where: string, message: string): undefined {
-    if (this.problems.length < MAX_PROBLEMS) this.problems.push(problem(code, where, message));
+  /** A document may have thousands of faults: only those that are kept are put into words. */
+  private report(code: string, where: string, message: () => string): undefined {
+    if (this.problems.length < MAX_PROBLEMS) this.problems.push(problem(code, where, message()));
     return undefined;
   }
 }
@@ -224,9 +222,10 @@ function shown(value: unknown): string {
 
 const clip = (text: string): string => (text.length > 40 ? `${text.slice(0, 40)}…` : text);
 
-/** The name may be hostile: it is cut, and its control characters are escaped. */
-const inside = (where: string, name: string): string =>
-  `${where === '' ? '' : `${where}.`}${JSON.stringify(clip(name)).slice(1, -1)}`;
+const inside = (where: string, name: string): string => (where === '' ? name : `${where}.${name}`);
+
+/** A name from the document may be hostile: it is cut, and its control characters are escaped. */
+const escaped = (name: string): string => JSON.stringify(clip(name)).slice(1, -1);
 
 /** The known name that shares the most letter pairs with a misspelled one. */
 function nearestName(name: string, known: readonly string[]): string | undefined {

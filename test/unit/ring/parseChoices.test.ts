@@ -1,4 +1,5 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { setLanguage } from '../../../src/domain/language';
 import { parseChoice, parseChoices } from '../../../src/domain/ring/parseChoices';
 
 describe('choices of a ring', () => {
@@ -82,6 +83,16 @@ describe('choices of a ring', () => {
       problems: [],
     });
     expect(parseChoice('keys', { pattern: '' })).toBeUndefined();
+  });
+
+  it('put only the first twenty faults into words', () => {
+    const servers = Array.from({ length: 100 }, () => ({ address: 'a:1', wieght: 1, down: 1 }));
+    let texts = 0;
+    setLanguage(new Proxy({}, { get: () => `text ${++texts}` }));
+    onTestFinished(() => setLanguage({}));
+    expect(parseChoices({ members: { servers } }).problems).toHaveLength(20);
+    expect(texts).toBeGreaterThanOrEqual(20);
+    expect(texts).toBeLessThan(100);
   });
 
   it('are bounded', () => {
