@@ -27,7 +27,10 @@ describe('installed from its package, on the oldest supported VS Code', () => {
       data: createSubtrees,
       settings: {
         ...PLAIN_EDITORS,
-        'zookeeperWorkbench.values.decoders': [{ pattern: '/coded/**', chain: ['base64'] }],
+        'zookeeperWorkbench.values.decoders': [
+          { pattern: '/coded/**', chain: ['base64'] },
+          { pattern: '/faulty', charset: 'ebcdic' },
+        ],
       },
       painted: false,
       viewport: { width: 1400, height: 900 },
@@ -54,6 +57,9 @@ describe('installed from its package, on the oldest supported VS Code', () => {
 
   chinese(scene);
   connections(scene);
+  it('logs a decoder rule that it cannot use', async () => {
+    await expect.poll(() => current.workbench.log()).toContain('decoders[1].charset is "ebcdic"');
+  });
   subtrees(scene);
   ensembles(scene);
 });
