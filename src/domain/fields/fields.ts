@@ -1,6 +1,6 @@
 /**
- * The parts that plans, exams, ring files and settings are described with. Parser, JSON schema and
- * types all come from one such description, so that they cannot disagree.
+ * The parts that plans, exams, ring files and settings are described with. The parser and the
+ * JSON schema both come from one such description, so that they cannot disagree.
  */
 interface BaseField {
   /** What it means, for the schema and for wizards; empty where package.json explains it. */
