@@ -77,14 +77,14 @@ export const connections = (scene: () => Scene) =>
       await tree.root.getByText('Take the tour', { exact: true }).click();
       const steps = page.locator('.getting-started-step');
       await steps.filter({ hasText: 'Edit a znode like a file' }).click();
-      await steps.getByRole('button', { name: 'Open a Config of the Sandbox' }).click();
+      await steps.getByRole('button', { name: 'Open a Sample Config' }).click();
       await expect.poll(() => workbench.editorText()).toContain('"new-checkout"');
       await page.locator('.tab', { hasText: 'Walkthrough' }).click();
       for (const name of ['Connect to ZooKeeper', 'Browse the live tree']) {
         await steps.getByRole('checkbox', { name, checked: true }).waitFor();
       }
       await steps.filter({ hasText: 'See where keys land' }).click();
-      await steps.getByRole('button', { name: 'Show a Hash Ring of the Sandbox' }).click();
+      await steps.getByRole('button', { name: 'Show a Sample Hash Ring' }).click();
       await workbench.tab('Ring of providers').waitFor();
       await workbench.closeEditors();
       await workbench.contextMenu(workbench.row('Sandbox'), 'Stop Sandbox');

@@ -76,9 +76,7 @@ class Reader {
   ) {
     const names = Object.keys(value);
     if (names.length > most) {
-      this.report('badValue', where, () =>
-        l10n.t('{0} has more entries than the limit of {1}.', where, most),
-      );
+      this.report('badValue', where, () => l10n.t('{0} has more than {1} entries.', where, most));
     }
     const entries = names.slice(0, most).flatMap((name) => {
       const at = kind === 'list' ? `${where}[${name}]` : inside(where, escaped(name));

@@ -161,7 +161,7 @@ export class DashboardController implements Disposable {
     this.ports.post({
       type: 'snapshot',
       strings: dashboardStrings(),
-      title: l10n.t('Ensemble of {0}', name),
+      title: l10n.t('{0} Dashboard', name),
       state: this.state,
       charts: dashboardCharts(),
       percentileColumns: percentileColumns(),

@@ -32,7 +32,7 @@ export class DashboardPanels {
     const open = this.panels.get(connectionId);
     if (open) return open.reveal();
     const name = this.ports.nameOf(connectionId) ?? connectionId;
-    const title = l10n.t('Ensemble of {0}', plainText(name));
+    const title = l10n.t('{0} Dashboard', plainText(name));
     const column = vscode.ViewColumn.Active;
     const panel = vscode.window.createWebviewPanel(DASHBOARD_VIEW, title, column);
     this.attach(panel, { connectionId, planUri: '' });

@@ -54,7 +54,7 @@ describe('rules', () => {
       'values.decoders[2].charset is "ebcdic". Expected: an encoding such as utf-8 or gb18030.',
       'values.decoders[3].pattern is missing. Expected: a string of 1 to 1000 characters.',
       'values.decoders[4] is null. Expected: an object.',
-      'values.decoders[5].chain has more entries than the limit of 8.',
+      'values.decoders[5].chain has more than 8 entries.',
       'values.decoders[7].pattern is "". Expected: a string of 1 to 1000 characters.',
     ]);
     expect(parseRules('nonsense')).toEqual({ rules: [], problems: [] });
