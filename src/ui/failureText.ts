@@ -24,7 +24,7 @@ export function describeFailure(failure: ConnectFailure): FailureText {
       };
     case 'refused':
       return {
-        reason: l10n.t('Nothing answers at {0}.', server),
+        reason: l10n.t('Nothing is listening at {0}.', server),
         advice: l10n.t('Check the port, and whether ZooKeeper is running there.'),
       };
     case 'silent':

@@ -46,7 +46,7 @@ describe('describeFailure', () => {
 
   it.each<[Exclude<ConnectFailure['kind'], 'otherName'>, RegExp]>([
     ['unknownHost', /^Cannot find the host “zk1”\. .*VPN.*tunnel.*addressMap/],
-    ['refused', /^Nothing answers at zk1:2181\./],
+    ['refused', /^Nothing is listening at zk1:2181\./],
     ['silent', /^zk1:2181 is not responding\. .*VPN/],
     ['untrusted', /certificate of zk1:2181 was not issued by a trusted authority.*CA/],
     ['wantsCertificate', /requires a client certificate/],
@@ -78,12 +78,12 @@ describe('describeState', () => {
     [{ kind: 'connecting', attempt: 1 }, 'connecting'],
     [
       { kind: 'connecting', attempt: 3, failure: nobody },
-      'Nothing answers at zk1:2181. Trying again…',
+      'Nothing is listening at zk1:2181. Trying again…',
     ],
     [connected, 'connected to 127.0.0.1:2181'],
     [{ ...connected, readOnly: true }, 'connected to 127.0.0.1:2181 (read-only mode)'],
     [{ kind: 'suspended' }, 'reconnecting'],
-    [{ kind: 'suspended', failure: nobody }, 'reconnecting: Nothing answers at zk1:2181.'],
+    [{ kind: 'suspended', failure: nobody }, 'reconnecting: Nothing is listening at zk1:2181.'],
     [{ kind: 'expired' }, 'session expired, reconnecting'],
     [{ kind: 'authFailed' }, 'authentication failed'],
     [{ kind: 'closed' }, 'closed'],
