@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { idFromName, type ConnectionProfile } from '../../domain/znodes/connection/connection';
 import { withoutInherited } from '../../domain/znodes/connection/protection';
 import { resolveTlsPaths } from '../../zk/transport/certificateFiles';
-import { Commands } from '../shared/host/contributions';
+import { Commands, SANDBOX_ID } from '../shared/host/contributions';
 import type { SecretServices } from './askForSecret';
 import type { ConnectionStore } from './connectionStore';
 import type { Connector } from './connector';
@@ -95,7 +95,8 @@ export class ConnectionEditor {
 
   private async addFrom(start: WizardRequest): Promise<void> {
     const result = await this.ask(start);
-    const taken = this.context.connections.profiles.map(({ id }) => id);
+    // The walkthrough's links edit and rebalance whichever connection has the sandbox's ID.
+    const taken = [SANDBOX_ID, ...this.context.connections.profiles.map(({ id }) => id)];
     await this.finish(idFromName(result.answers.name, taken), result);
   }
 

@@ -521,6 +521,12 @@ describe('add', () => {
     expect(world.sessions.opened.map(({ id }) => id)).toEqual(['gro-e-eu']);
   });
 
+  it('leaves the ID that the walkthrough links to for the built-in sandbox', async () => {
+    const named = [moreOptions('zk9'), ...pick('Name'), ...enter('Sandbox'), SAVE];
+    await world.script(...named).editor.add();
+    expect(world.store.profiles.at(-1)).toMatchObject({ id: 'sandbox-2', name: 'Sandbox' });
+  });
+
   it('says that a remote connection is read-only, and changes that without reconnecting', async () => {
     const { user, editor } = world.script({ type: 'zk9' }, { pick: 'Read and write, production' });
     await editor.add();
