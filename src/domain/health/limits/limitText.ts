@@ -186,7 +186,9 @@ export function answerLimits(limits: readonly Limit[]): [headline: string, ...se
       l10n.t('Changing, with no clear trend: {0}.', names),
     ];
   }
-  const forecasts = limits.flatMap(({ forecast }) => forecast ?? []);
+  // The history of other limits says nothing about a close one that has none.
+  const urgent = limits.filter((one) => isClose(one) && one.forecast?.kind === 'notEnoughHistory');
+  const forecasts = (urgent.length > 0 ? urgent : limits).flatMap(({ forecast }) => forecast ?? []);
   const lacking = forecasts.filter((forecast) => forecast.kind === 'notEnoughHistory');
   if (lacking.length < forecasts.length) {
     const outlook = forecasts.some(({ kind }) => kind === 'growing')

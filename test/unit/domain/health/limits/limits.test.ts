@@ -258,6 +258,16 @@ describe('the forecast of the limits', () => {
     expect(flat(13).detail).toContain('13 of 14 days');
   });
 
+  test('does not let a flat history vouch for a close limit that has none', () => {
+    const { headline, detail, text } = assess({
+      observations: observe({ open_file_descriptor_count: 700 }),
+      history: historyOf('daily', 30, () => ({ znodes: 1_000, dataBytes: MIB, watches: 0 })),
+    });
+    expect(text('heap')?.reached).toBe('not growing');
+    expect(headline).toMatch(/^Big enough for now/);
+    expect(detail).toMatch(/^Nearest limit: File descriptors, .* 0 of 14 days/);
+  });
+
   test('finds the peak of the last month, which only Prometheus measures', () => {
     const usageAt = (age: number) => ({ writes: age === 40 ? 900 : age === 10 ? 500 : 20 });
     const find = (history?: UsageHistory) => findPeakLoad(observe(), history);
