@@ -42,7 +42,7 @@ export async function diagnoseApplications(
     const first = await look();
     const mayBeHandover = first.findings.some((finding) => finding.mayBeHandover);
     const second = mayBeHandover ? await search.readLater(HANDOVER_MS, look) : undefined;
-    // A look that saw less, such as by running out of time, refutes nothing.
+    // If the second pass read less, for example because it timed out, keep the first result.
     reports.push(second && countUnread(second) <= countUnread(first) ? second : first);
   }
   const subject = l10n.t('Search for applications');

@@ -27,7 +27,7 @@ interface RecognizerServices {
   readonly ui: Pick<Prompter, 'decide' | 'confirm' | 'notify'>;
 }
 
-/** How long writes rely on what `zkw` and other windows had learned at the last look. */
+/** How long writes use the cached identities before rereading those of `zkw` and other windows. */
 const RECALL_MS = 1_000;
 
 interface SessionState {
@@ -38,7 +38,7 @@ interface SessionState {
   recalledAt: number;
   /** The running check, which concurrent writes share. */
   check?: Promise<void> | undefined;
-  /** Whether the session has moved to a production ensemble, and no write has been agreed since. */
+  /** Whether the session has moved to a production ensemble, and no write was confirmed since. */
   hasMoved?: boolean;
 }
 

@@ -34,7 +34,7 @@ export function zxidOf(member: MemberSample | undefined): bigint | undefined {
   return zxid === undefined || zxid < 0n || role === 'read-only' ? undefined : zxid;
 }
 
-/** Compares the servers' accounts in one sample, gravest first. An election can cause brief ones. */
+/** Finds the disagreements in one sample, most severe first. An election can cause brief ones. */
 export function findDisagreements(servers: readonly MemberSample[]): Disagreement[] {
   const answering = servers.filter(({ kind }) => kind === 'answered');
   const withRole = (role: string): MemberSample[] =>

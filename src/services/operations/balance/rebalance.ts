@@ -65,7 +65,7 @@ export interface Outcome extends Progress {
   readonly ending: Ending;
 }
 
-/** How old the last look at the servers may be when a connection is closed. */
+/** The maximum age of the latest survey when a connection is closed. */
 const RECHECK_MS = 1_000;
 /** kazoo can return once by chance, when it reshuffles its list, but never twice in a row. */
 const MAX_RETURNS = 2;

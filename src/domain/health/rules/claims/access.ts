@@ -10,7 +10,7 @@ import { type Judgment, outOfReach, unproven, unsettled } from './judgment';
 export const clientServers = ({ servers }: EnsembleModel): MemberSample[] =>
   servers.filter((server) => zxidOf(server) !== undefined);
 
-/** Says so if there are members that we could not query one by one. */
+/** Returns an unknown judgment if some members could not be queried individually. */
 export function findUnseen(model: EnsembleModel): Judgment | undefined {
   const { servers, hidden, voters, observers } = model;
   const own = servers.filter(({ isShared }) => isShared !== true);
@@ -22,7 +22,7 @@ export function findUnseen(model: EnsembleModel): Judgment | undefined {
     : undefined;
 }
 
-/** Says so if a server that serves clients has not given us a session. */
+/** Returns an unknown judgment if no session was opened on a server that serves clients. */
 export function findSessionless(model: EnsembleModel): Judgment | undefined {
   const lacking = clientServers(model).filter(({ account }) => account?.kind !== 'opened');
   const failed = lacking.find(({ account }) => account !== undefined);

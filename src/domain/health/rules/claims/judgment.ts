@@ -36,7 +36,7 @@ export const unproven = (evidence: string, nextStep: string): Judgment => ({
   nextStep,
 });
 
-/** An unknown that the next few samples should settle. */
+/** An unknown result that the next few samples should settle. */
 export const unsettled = (
   evidence = l10n.t('The servers have not been watched long enough.'),
 ): Judgment => ({
@@ -46,6 +46,6 @@ export const unsettled = (
   isPending: true,
 });
 
-/** An unknown for lack of a way to some of the servers. */
+/** An unknown result because some servers can't be reached. */
 export const outOfReach = (evidence: string): Judgment =>
   unproven(evidence, l10n.t("Put each server's own address in the connect string."));

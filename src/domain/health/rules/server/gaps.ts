@@ -55,7 +55,7 @@ export function counterObstacle(
   return metricObstacle(member, counter) ?? sampleCountObstacle(observations, 2);
 }
 
-/** Says so if there are fewer than `count` recent samples. */
+/** Returns a reason if there are fewer than `count` recent samples. */
 export function sampleCountObstacle(
   observations: ServerObservations,
   count: number,
