@@ -15,15 +15,6 @@ import {
  * linear in the input, whose size the caller limits.
  */
 
-/**
- * Request latency since the server started or its statistics were reset. Before 3.6, `avg` is an
- * integer.
- */
-export interface Latency {
-  readonly avgMs: number;
-  readonly maxMs: number;
-}
-
 /** The parsed output of `srvr` or `stat`. */
 export interface ServerReport {
   /** For example, `3.8.4`. */
@@ -34,7 +25,6 @@ export interface ServerReport {
   /** The last transaction the server applied. The high 32 bits are the epoch. */
   readonly zxid: bigint | undefined;
   readonly nodeCount: number | undefined;
-  readonly latency: Latency | undefined;
   /** Packets received since the server started. */
   readonly received: number | undefined;
   readonly sent: number | undefined;
@@ -53,14 +43,12 @@ export function parseSrvr(text: string): ServerReport | undefined {
   const fullVersion = /^.{0,40}version: (.*)$/.exec(lines.next().value ?? '')?.[1];
   if (fullVersion === undefined) return undefined;
   const values = parsePairs(lines, ': ');
-  const latency = values.get('Latency min/avg/max')?.split('/', 3) ?? [];
   return {
     version: parseVersion(fullVersion),
     isKeeper: isKeeper(text),
     mode: parseMode(values.get('Mode')),
     zxid: parseZxid(values.get('Zxid')),
     nodeCount: parseNumber(values.get('Node count')),
-    latency: parseLatency(latency),
     received: parseNumber(values.get('Received')),
     sent: parseNumber(values.get('Sent')),
     connections: parseNumber(values.get('Connections')),
@@ -112,10 +100,4 @@ function toMetrics(values: ReadonlyMap<string, string>): ServerMetrics {
  */
 function parseZxid(text: string | undefined): bigint | undefined {
   return /^\d{1,19}$/.test(text ?? '') ? BigInt(text ?? '') : parseHex(text);
-}
-
-function parseLatency(texts: readonly (string | undefined)[]): Latency | undefined {
-  const [, avgMs, maxMs] = texts.map(parseNumber);
-  if (avgMs === undefined || maxMs === undefined) return undefined;
-  return { avgMs, maxMs };
 }

@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { sum, sumOf } from '../../common/arithmetic';
 import { problem, type Result } from '../../common/problem';
-import { modelEnsemble } from './ensembleModel';
 import { type EnsembleSample, type MemberSample, sampleOf } from './ensembleSample';
 import { type EnsembleWindow, ensembleWindow, type PingRate } from './ensembleWindow';
 import type { ServerWindow } from './serverWindow';
@@ -20,13 +19,7 @@ export interface EnsembleActivity {
   /** Mean latencies over the window and across all servers, in milliseconds. */
   readonly writeMs: number | undefined;
   readonly fsyncMs: number | undefined;
-  /** All voters, including any that are down. `present` counts the voters that are up. */
-  readonly voters: number;
-  readonly present: number;
-  readonly observers: number;
   readonly sessions: number | undefined;
-  /** Connections on the busiest server. */
-  readonly connections: number | undefined;
   readonly znodes: number | undefined;
   readonly dataBytes: number | undefined;
   /** Total across the responding servers. Undefined unless they all report it. */
@@ -79,7 +72,6 @@ export function measureActivity(
   }
   const servers = [...window.servers.values()];
   const samples = after.members.flatMap((member) => sampleOf(member) ?? []);
-  const quorum = modelEnsemble(after);
   const watches = samples.map(({ gauges }) => gauges.watches);
   const flushing = servers.filter(({ flushes = 0 }) => flushes > 0);
   return {
@@ -91,14 +83,10 @@ export function measureActivity(
     pings: sumOf(servers, (server) => server.pings),
     writeMs: weightedMean(servers, 'writeMs', 'writeCount'),
     fsyncMs: weightedMean(flushing, 'fsyncMs', 'flushes'),
-    voters: quorum.voters,
-    present: quorum.present,
-    observers: quorum.observers,
     sessions: sumKnown([
       max(samples.map(({ gauges }) => gauges.sessions)),
       sumKnown(samples.map(({ gauges }) => gauges.localSessions)),
     ]),
-    connections: max(samples.map(({ gauges }) => gauges.connections)),
     znodes: max(samples.map(({ gauges }) => gauges.znodes)),
     dataBytes: max(samples.map(({ gauges }) => gauges.dataBytes)),
     watches: watches.includes(undefined) ? undefined : sumKnown(watches),

@@ -5,10 +5,8 @@ export interface ClientSession {
   readonly address: string;
   readonly server: string;
   readonly timeoutMs: number | undefined;
-  readonly lastOperation: string | undefined;
   /** When the server last answered a request or ping, in ms on that server's monotonic clock. */
   readonly lastResponseAt?: number | undefined;
-  readonly queued: number | undefined;
   readonly received: number | undefined;
   /** The number of its latest request, which pings don't change. Undefined if it has sent none. */
   readonly lastXid?: number | undefined;

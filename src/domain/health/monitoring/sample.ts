@@ -74,7 +74,6 @@ export interface LifetimeLatency {
   readonly read: Percentiles | undefined;
   readonly write: Percentiles | undefined;
   readonly fsync: Percentiles | undefined;
-  readonly latency: { readonly avgMs: number; readonly maxMs: number } | undefined;
   readonly maxPauseMs?: number | undefined;
   readonly maxReplyBytes?: number | undefined;
   /** The largest single read, and the name of the top-level znode that it was below. */
@@ -149,13 +148,10 @@ export function readTotals(lookup: MetricLookup): Totals {
 }
 
 export function readLifetime(lookup: MetricLookup): LifetimeLatency {
-  const [avgMs, maxMs] = ['avg_latency', 'max_latency'].map(lookup);
-  const isWhole = avgMs !== undefined && maxMs !== undefined;
   return {
     read: readPercentiles(lookup, 'readlatency'),
     write: readPercentiles(lookup, 'updatelatency'),
     fsync: readPercentiles(lookup, 'fsynctime'),
-    latency: isWhole ? { avgMs, maxMs } : undefined,
     maxPauseMs: lookup('max_jvm_pause_time_ms'),
     maxReplyBytes: lookup('max_client_response_size'),
   };

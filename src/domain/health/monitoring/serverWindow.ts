@@ -11,8 +11,6 @@ export type Break = 'restarted' | 'reset' | 'elected';
 
 /** A server's activity between two samples. Rates are per second, and times are in milliseconds. */
 export interface ServerWindow {
-  readonly from: number;
-  readonly to: number;
   readonly brokenBy: Break | undefined;
   /** Read rate, excluding the estimated pings. */
   readonly reads: number | undefined;
@@ -25,11 +23,6 @@ export interface ServerWindow {
   readonly flushes: number | undefined;
   /** Transactions per flush. */
   readonly batch: number | undefined;
-  /**
-   * Rate of all client packets, including our own queries. Servers before 3.6 have no other request
-   * counter.
-   */
-  readonly requests: number | undefined;
   /** Elections in the window. Available even if `brokenBy` is set, unless the counter decreased. */
   readonly elections: number | undefined;
   /** The number of writes n, for the confidence interval ±1.96·√n. */
@@ -53,13 +46,7 @@ export function serverWindow(before: ServerSample, after: ServerSample, pings = 
   const fsync = delta((totals) => totals.fsync);
   const readRate = rate(reads?.count);
   const pingRate = Math.min(readRate ?? pings, rate(countPings(before, after)) ?? pings);
-  const packets =
-    brokenBy === undefined
-      ? difference(before.totals.packetsReceived, after.totals.packetsReceived)
-      : undefined;
   return {
-    from: before.at,
-    to: after.at,
     brokenBy,
     pings: pingRate,
     reads: readRate === undefined ? undefined : dropRoundingError(readRate - pingRate),
@@ -69,7 +56,6 @@ export function serverWindow(before: ServerSample, after: ServerSample, pings = 
     fsyncMs: meanOf(fsync),
     flushes: rate(fsync?.count),
     batch: meanOf(delta((totals) => totals.batch)),
-    requests: rate(packets),
     elections: electionsBetween(before, after),
     writeCount: writes?.count,
   };

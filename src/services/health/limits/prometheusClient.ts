@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
 import { Limiter } from '../../../base/async';
-import { isObject } from '../../../base/json';
+import { isObject, tryParseJson } from '../../../base/json';
 import { UserError } from '../../../base/userError';
 import { bytes, MIB, short } from '../../../domain/common/numbers';
 import type { HistoryPoint } from '../../../domain/health/forecast/dailyPeaks';
@@ -139,7 +139,7 @@ export class PrometheusClient {
       );
     }
     const text = body ? (await readStream(body, MAX_REPLY_BYTES)).toString('utf8') : '';
-    const reply = parseJson(text);
+    const reply = tryParseJson(text);
     if (isObject(reply) && reply['status'] === 'success') return reply['data'];
     if (!isObject(reply) || typeof reply['error'] !== 'string') throw this.unexpectedReply(status);
     const reason = excerpt(reply['error']);
@@ -192,14 +192,6 @@ const toAuthorization = (credentials: string): string =>
   credentials.includes(':')
     ? `Basic ${Buffer.from(credentials).toString('base64')}`
     : `Bearer ${credentials.trim().replace(/[^!-~]/gu, encodeURIComponent)}`;
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
 
 function toLabels(value: unknown): Labels {
   const entries = Object.entries(isObject(value) ? value : {});

@@ -268,6 +268,6 @@ function toSample(
       packetsReceived: totals.packetsReceived ?? report?.received,
       packetsSent: totals.packetsSent ?? report?.sent,
     },
-    lifetime: { ...lifetime, largestRead, latency: lifetime.latency ?? report?.latency },
+    lifetime: { ...lifetime, largestRead },
   };
 }

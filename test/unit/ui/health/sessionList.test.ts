@@ -12,8 +12,6 @@ const client = (id: number): ClientSession => ({
   address: `a:${id}`,
   server: 's1',
   timeoutMs: 4_000,
-  lastOperation: undefined,
-  queued: 0,
   received: 1,
 });
 

@@ -57,7 +57,6 @@ describe('parseSrvr', () => {
       mode: 'follower',
       zxid: 0x1800000d2fn,
       nodeCount: 12792,
-      latency: { avgMs: 2, maxMs: 1650 },
       received: 2110310,
       sent: 1526598,
       connections: 10,
@@ -109,7 +108,6 @@ describe('parseSrvr', () => {
     expect(parseSrvr(STAT_36)).toMatchObject({
       version: '3.6.1',
       mode: 'standalone',
-      latency: { avgMs: 0.4333, maxMs: 4 },
       zxid: 0x5cn,
     });
   });

@@ -27,8 +27,6 @@ function observe(conf: object = {}, writeMs = 3, connections = 0): ServerObserva
       address: `10.0.0.7:${at}`,
       server: `s${server}`,
       timeoutMs: at === 0 ? 90_000 : 6000,
-      lastOperation: undefined,
-      queued: 0,
       received: 0,
     }));
   return observeThree(

@@ -58,7 +58,6 @@ describe('serverWindow', () => {
       fsyncMs: 1.4,
       flushes: 25,
       batch: 4,
-      requests: 610,
       elections: 0,
       writeCount: 1000,
     });
@@ -80,12 +79,8 @@ describe('serverWindow', () => {
   });
 
   it('uses only metrics that are present in both samples', () => {
-    const old = { packets_received: 100 };
-    const bare = serverWindow(
-      sampleWith(old, { at: 0 }),
-      sampleWith({ packets_received: 150 }, { at: 1_000 }),
-    );
-    expect(bare).toMatchObject({ requests: 50, reads: undefined, writes: undefined });
+    const bare = serverWindow(sampleWith({}, { at: 0 }), sampleWith(AFTER, { at: 1_000 }));
+    expect(bare).toMatchObject({ reads: undefined, writes: undefined });
   });
 });
 
@@ -143,7 +138,6 @@ describe('a discontinuity between samples', () => {
       reads: undefined,
       writes: undefined,
       writeMs: undefined,
-      requests: undefined,
     });
   });
 });

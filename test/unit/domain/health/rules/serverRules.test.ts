@@ -248,7 +248,7 @@ describe('logs-not-purged', () => {
 
 describe('large replies', () => {
   const replying = (reply: number, read: number) => {
-    const lifetime = { read: undefined, write: undefined, fsync: undefined, latency: undefined };
+    const lifetime = { read: undefined, write: undefined, fsync: undefined };
     const largestRead = { namespace: 'app', bytes: read };
     return observeThree(1, () => ({
       sample: { lifetime: { ...lifetime, maxReplyBytes: reply, largestRead } },

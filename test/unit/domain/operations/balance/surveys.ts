@@ -17,8 +17,6 @@ export function client(
     address: `10.0.0.7:${1000 + id}`,
     server: `s${server}`,
     timeoutMs: 10_000,
-    lastOperation: 'PING',
-    queued: 0,
     received: 1,
     ...more,
   };

@@ -99,7 +99,7 @@ describe('ClickHouse Keeper', () => {
     expect(sampleOf(memberAt(sample, server.address))?.gauges).toMatchObject({ connections: 1 });
     expect(modelEnsemble(sample)).toMatchObject({ voters: 2, hasQuorum: true });
     expect(await listSessions(server, admin, options)).toMatchObject({
-      value: [{ id: 1n, address: '127.0.0.1:52042', lastOperation: 'List' }],
+      value: [{ id: 1n, address: '127.0.0.1:52042' }],
     });
     expect(adminAsked()).toBe(0);
   });

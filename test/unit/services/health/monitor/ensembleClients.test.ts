@@ -54,13 +54,11 @@ it('parseCons returns the sessions with exact 64-bit IDs', () => {
       address: '[0:0:0:0:0:0:0:1]:51724',
       server: 's1',
       timeoutMs: 30_000,
-      lastOperation: 'GETD',
       lastResponseAt: 1_795_359_852_000,
-      queued: 0,
       received: 4,
       lastXid: 2,
     },
-    { id: 2n, address: '10.0.0.7:1', server: 's1', queued: 0, received: 1 },
+    { id: 2n, address: '10.0.0.7:1', server: 's1', received: 1 },
   ]);
 });
 
@@ -73,8 +71,6 @@ describe('readConnections', () => {
         address: '127.0.0.1:57604',
         server: 's1',
         timeoutMs: 30_000,
-        lastOperation: 'CREA',
-        queued: 0,
         received: 2,
         lastXid: 1,
       },
