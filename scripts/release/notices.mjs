@@ -9,7 +9,8 @@ import { fileURLToPath } from 'node:url';
 const ALLOWED = new Set(['0BSD', 'Apache-2.0', 'BSD-2-Clause', 'BSD-3-Clause', 'ISC', 'MIT']);
 /**
  * Holds `name@version.txt` for each library whose license text is not in node_modules: the SPDX
- * expression, an empty line, and the text from the library's repository. `+` stands for `/`.
+ * expression, a line that is empty or notes the source, and the text from the library's repository.
+ * `+` stands for `/`.
  */
 const SUPPLEMENTS = fileURLToPath(new URL('licenses', import.meta.url));
 /** Dependencies that were checked by hand and are not inlined. js-yaml's own CLI uses argparse. */
