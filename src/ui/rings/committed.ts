@@ -3,6 +3,7 @@ import { basename, dirname } from 'node:path';
 import { promisify } from 'node:util';
 import * as vscode from 'vscode';
 import { decodeTextFileLeniently } from '../../domain/common/textFile';
+import { findProgram } from '../../zk/transport/findProgram';
 
 const LIMITS = { timeout: 5_000, maxBuffer: 16 << 20, windowsHide: true };
 
@@ -16,7 +17,8 @@ export async function readCommittedText({
   const args = ['cat-file', 'blob', `HEAD:./${basename(fsPath)}`];
   try {
     const options = { ...LIMITS, cwd: dirname(fsPath), encoding: 'buffer' as const };
-    return decodeTextFileLeniently((await promisify(execFile)('git', args, options)).stdout);
+    const git = await findProgram('git');
+    return decodeTextFileLeniently((await promisify(execFile)(git, args, options)).stdout);
   } catch {
     return undefined;
   }

@@ -4,7 +4,7 @@ import { messageOf } from '../../base/assert';
 import { UserError } from '../../base/userError';
 import type { PodNamespace } from '../../domain/znodes/connection/addressMap';
 import { formatConnectString } from '../api/connectString';
-import { isCommandMissing, commandNotFoundError } from './tunnel';
+import { commandNotFoundError, findProgram, isCommandMissing } from './findProgram';
 
 const CLIENT_PORT = 2181;
 const KUBECTL_TIMEOUT_MS = 30_000;
@@ -135,7 +135,7 @@ async function runKubectl(
 ): Promise<string> {
   const options = { timeout: KUBECTL_TIMEOUT_MS, maxBuffer: MAX_OUTPUT_BYTES, windowsHide: true };
   try {
-    const running = promisify(execFile)('kubectl', args, { ...options, signal });
+    const running = promisify(execFile)(await findProgram('kubectl'), args, { ...options, signal });
     // If kubectl exits without reading, its own message says why.
     running.child.stdin?.on('error', () => {}).end(input);
     return (await running).stdout;

@@ -3,9 +3,9 @@ import { rm } from 'node:fs/promises';
 import type { NetConnectOpts, Socket } from 'node:net';
 import { createInterface, type Interface } from 'node:readline';
 import * as l10n from '@vscode/l10n';
-import { codeOf, errorWithCode } from '../../base/assert';
 import { within } from '../../base/async';
 import { UserError } from '../../base/userError';
+import { commandNotFoundError, findProgram, isCommandMissing } from './findProgram';
 
 /** An unused tunnel is closed after this time. */
 const IDLE_MS = 30_000;
@@ -106,7 +106,7 @@ class Tunnel {
       process.platform === 'win32'
         ? command
         : ['sh', '-c', GUARD, temporaryFolder ?? '', ...command];
-    const child = spawn(program, args, { windowsHide: true });
+    const child = spawn(await findProgram(program), args, { windowsHide: true });
     this.child = child;
     // Not on `close`, which a ProxyJump process can delay by keeping the pipes open.
     child.once('exit', () => {
@@ -153,16 +153,4 @@ export function getTunnel(program: TunnelProgram): Tunnel {
   const tunnel = tunnels.get(program.name) ?? new Tunnel(program);
   tunnels.set(program.name, tunnel);
   return tunnel;
-}
-
-/** Whether a program failed to start because it was not found. */
-export const isCommandMissing = (error: unknown): boolean => codeOf(error) === 'ENOENT';
-
-/** Creates an ENOENT error that tells the user how to fix a missing command. */
-export function commandNotFoundError(command = ''): Error {
-  const message = l10n.t(
-    'The command {0} was not found. Install it or add it to PATH, then restart VS Code or your terminal.',
-    command,
-  );
-  return errorWithCode('ENOENT', message);
 }

@@ -1,6 +1,7 @@
 import { constants } from 'node:fs';
 import { access, readdir } from 'node:fs/promises';
-import { delimiter, dirname, isAbsolute, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
+import { getPathFolders, type Variables } from '../../../zk/transport/findProgram';
 
 /** A program with arguments, run without a shell. */
 export interface CommandLine {
@@ -16,8 +17,6 @@ export interface LocalInstallation {
   readonly name: string;
   readonly command: (configFile: string) => CommandLine;
 }
-
-export type Variables = Readonly<Record<string, string | undefined>>;
 
 const COMMON_HOMES = [
   '/usr/share/zookeeper',
@@ -59,13 +58,6 @@ export const installationFromScript = (script: string): LocalInstallation => ({
     env: { CLASSPATH: dirname(script), JMXDISABLE: 'true' },
   }),
 });
-
-/**
- * Returns the absolute `PATH` entries. Relative entries would resolve inside the user's repository,
- * where servers start.
- */
-const getPathFolders = (variables: Variables): string[] =>
-  (variables['PATH'] ?? '').split(delimiter).filter((folder) => isAbsolute(folder));
 
 async function listOptHomes(): Promise<string[]> {
   const names = await readdir('/opt').catch(() => []);

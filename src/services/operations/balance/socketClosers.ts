@@ -16,6 +16,7 @@ import { displayName } from '../../../domain/znodes/displayName';
 import { excerpt } from '../../../zk/admin/serverText';
 import { formatHost, type HostPort } from '../../../zk/api/connectString';
 import { resolve } from '../../../zk/transport/dial';
+import { findProgram } from '../../../zk/transport/findProgram';
 import type { ClientReader } from './clientReader';
 import type { Closer } from './rebalance';
 
@@ -149,8 +150,9 @@ export function prefixCloser(
 }
 
 /** Success proves nothing: `ss` exits with 0 without privileges. The caller verifies with `cons`. */
-function run(command: Command): Promise<void> {
-  const [program, ...args] = command;
+async function run(command: Command): Promise<void> {
+  const [name, ...args] = command;
+  const program = await findProgram(name);
   return new Promise((done, fail) => {
     const options = { timeout: COMMAND_MS, killSignal: 'SIGKILL', windowsHide: true } as const;
     const child = execFile(program, args, options, (error, _, stderr) => {

@@ -14,6 +14,7 @@ import {
 } from '../../../domain/operations/balance/closeCommand';
 import type { RolloutProgress, RolloutRow } from '../../../domain/operations/rollout/progress';
 import { displayName } from '../../../domain/znodes/displayName';
+import { findProgram } from '../../../zk/transport/findProgram';
 import { temporaryPath } from '../../znodes/subtree/privateFile';
 import type { RolloutDriver } from './driver';
 
@@ -127,7 +128,7 @@ async function run(command: Command, signal: AbortSignal, onSpawn?: (pid: number
   const file = await open(path, 'wx+', 0o600);
   try {
     await rm(path);
-    const child = spawn(program, args, {
+    const child = spawn(await findProgram(program), args, {
       stdio: ['ignore', file.fd, file.fd],
       detached: process.platform !== 'win32',
       windowsHide: true,
