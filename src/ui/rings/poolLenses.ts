@@ -8,7 +8,7 @@ import { BudgetError } from '../../domain/rings/proxies/budget';
 import type { NoRing, Pool, PoolLocation, PoolRing } from '../../domain/rings/proxies/pool';
 import { readPools } from '../../domain/rings/proxies/readPools';
 import { Commands } from '../shared/host/contributions';
-import { plainLines, plainText } from '../shared/text/plainText';
+import { MAX_DIALOG_LINES, plainText } from '../shared/text/plainText';
 import { readCommittedText } from './committed';
 import { describeMove } from './moveText';
 import { toRegistryTarget } from './registryLink';
@@ -125,7 +125,7 @@ function warningLenses(uri: vscode.Uri, pool: NamedRing): vscode.CodeLens[] {
   const text = plainText(first);
   const command = {
     title: `$(warning) ${others.length === 0 ? text : `${text} (+${others.length})`}`,
-    tooltip: plainLines(pool.warnings.join('\n')),
+    tooltip: pool.warnings.slice(0, MAX_DIALOG_LINES).map(plainText).join('\n'),
     command: Commands.ringOpen,
     arguments: [uri, pool.name],
   };

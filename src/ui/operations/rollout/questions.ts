@@ -126,14 +126,12 @@ export function listPreviewSteps(
   if (remaining.length <= MAX_STEPS)
     return remaining.map((step, at) => `${at + 1}. ${describeHostedStep(step, rows, isResizing)}`);
   const hosts = [...new Set(rows.map(({ host }) => displayName(host)))].join(', ');
-  // A dialog cuts long lines.
-  const [first = '', ...rest] = hosts.match(/\S.{0,220}(?:,|$)/g) ?? [];
-  return [l10n.t('{0} steps, on these hosts: {1}', remaining.length, first), ...rest];
+  return [l10n.t('{0} steps, on these hosts: {1}', remaining.length, hosts)];
 }
 
 /**
- * Joins a preview's paragraphs. A dialog cuts long text, so settings that don't fit go last,
- * where they can't push out a new or leaving server, the hosts, the command or a warning.
+ * Joins a preview's paragraphs. If they don't fit in a dialog, the settings go last and are cut.
+ * New and leaving servers, the hosts, the command and the warnings are always complete.
  */
 export function joinPreview(
   connection: string,
@@ -148,8 +146,10 @@ export function joinPreview(
   if (lines.length <= MAX_DIALOG_LINES) return lines.join('\n');
   const members = differences.filter((line) => /^[+-]/.test(line));
   const settings = differences.filter((line) => !members.includes(line));
-  const moved = [connection, ...join([members, ...rest, settings])];
-  return moved.with(MAX_DIALOG_LINES - 1, '…').join('\n');
+  const kept = [connection, ...join([members, ...rest])];
+  const room = Math.max(0, MAX_DIALOG_LINES - kept.length - 2);
+  const shown = settings.length > room ? [...settings.slice(0, room), '…'] : settings;
+  return [...kept, ...join([shown])].join('\n');
 }
 
 /** Asks the user to confirm that no client depends on the servers that leave. */

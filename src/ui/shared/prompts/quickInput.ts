@@ -121,7 +121,8 @@ export class QuickInput implements Prompter {
   async decide<T>({ message, detail, actions }: Decision<T>): Promise<T | undefined> {
     const options = { modal: true, detail: plainLines(detail) };
     const items = actions.map(({ label, value }) => ({ title: label, value }));
-    const chosen = await vscode.window.showWarningMessage(plainText(message), options, ...items);
+    const title = plainLines(message.replaceAll('\n', ' '));
+    const chosen = await vscode.window.showWarningMessage(title, options, ...items);
     return chosen?.value;
   }
 

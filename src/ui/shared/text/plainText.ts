@@ -8,13 +8,17 @@ export const MAX_DIALOG_LINES = 30;
  * render `[text](command:…)`, so a zero-width space is inserted before the parenthesis.
  */
 export function plainText(text: string): string {
-  const clean = text
-    .replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]+/gu, ' ')
-    .replace(/([$\]])(?=\()/g, '$1\u200b');
+  const clean = escapeLine(text);
   return clean.length > MAX_LENGTH ? `${clean.slice(0, MAX_LENGTH)}…` : clean;
 }
 
-/** Applies `plainText` to each line of a multiline message. */
+/**
+ * Escapes a dialog's text like `plainText`, but keeps its line breaks. It cuts nothing, because any
+ * part may be a warning. Callers shorten their own lists.
+ */
 export function plainLines(text: string): string {
-  return text.split('\n', MAX_DIALOG_LINES).map(plainText).join('\n');
+  return text.replace(/\n{3,}/g, '\n\n').replace(/[^\n]+/g, escapeLine);
 }
+
+const escapeLine = (text: string): string =>
+  text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]+/gu, ' ').replace(/([$\]])(?=\()/g, '$1\u200b');

@@ -23,6 +23,7 @@ import type { Session, Sessions } from '../../../zk/sessions';
 import { Commands } from '../host/contributions';
 import { Canceled, type Notice, type Prompter } from '../prompts/prompter';
 import type { Services } from '../services';
+import { MAX_DIALOG_LINES } from '../text/plainText';
 import { askForConsent, askToType, isTyped, type TypedConfirmation } from './confirmRisks';
 import {
   withProductionLabel,
@@ -162,15 +163,18 @@ export class ChangeFlow {
     const needsTyping = review.consents.some(isTyped);
     const { message, details, alternative } = question;
     const action = needsTyping || question.typed ? `${question.action}…` : question.action;
-    const detail = [
-      l10n.t('Connection: {0}', formatTargetName(target)),
-      ...(hazards.length > 0 ? [`\n${hazards.join('\n\n')}\n`] : []),
-      ...details,
+    const connection = l10n.t('Connection: {0}', formatTargetName(target)).replaceAll('\n', ' ');
+    const harm = hazards.length > 0 ? [`\n${hazards.join('\n\n')}\n`] : [];
+    const effects = [
       ...(findings.length > 0 ? [`\n${findings.join('\n')}\n`] : []),
       ...describeUndo(review),
-    ]
-      .join('\n')
-      .replaceAll('\n\n\n', '\n\n');
+    ];
+    const join = (...lines: string[]): string =>
+      [connection, ...lines].join('\n').replaceAll('\n\n\n', '\n\n');
+    const usual = join(...harm, ...details, ...effects);
+    // There can be any number of hazards, which must not push the other risks off the screen.
+    const isTall = usual.split('\n').length > MAX_DIALOG_LINES;
+    const detail = isTall ? join(...effects, ...harm, ...details) : usual;
     if (alternative) {
       const actions = [
         { label: action, value: 'apply' },

@@ -112,9 +112,10 @@ describe('summarize', () => {
 });
 
 describe('plainLines', () => {
-  it('preserves line breaks and limits the length and number of lines', () => {
+  it('preserves line breaks and cuts no text', () => {
     expect(plainLines('one\u202e\n$(two)')).toBe('one \n$\u200b(two)');
-    expect(plainLines(`${'x'.repeat(400)}\nnext`)).toBe(`${'x'.repeat(300)}…\nnext`);
+    const long = `${'x'.repeat(400)} Data is lost.\n${'/path\n'.repeat(40)}Access gets wider`;
+    expect(plainLines(long)).toBe(long);
     expect(plainLines('\n'.repeat(1_000)).length).toBeLessThan(40);
   });
 });

@@ -19,3 +19,9 @@ it('shows every host, the command and the warnings, however many settings differ
   expect(shown).toContain('- server 5');
   expect(shown).toMatch(/\n…$/);
 });
+
+it('cuts only settings, however many warnings there are', () => {
+  const notes = Array.from({ length: 40 }, (_, at) => `warning ${at}`);
+  const shown = plainLines(joinPreview('prod', ['~ server 1', '+ server 4'], [notes]));
+  expect(shown).toBe(['prod', '+ server 4', notes.join('\n'), '…'].join('\n\n'));
+});

@@ -9,6 +9,7 @@ import { scan } from '../../../../../src/services/znodes/changes/scan';
 import { CreatedModes, type BeforeImage } from '../../../../../src/services/znodes/changes/undo';
 import { UndoFiles } from '../../../../../src/services/znodes/changes/undoFiles';
 import { Canceled } from '../../../../../src/ui/shared/prompts/prompter';
+import { plainLines } from '../../../../../src/ui/shared/text/plainText';
 import { ChangeFlow } from '../../../../../src/ui/shared/znodes/runChange';
 import { createChild } from '../../../../../src/ui/znodes/edit/create';
 import { deleteZnodes, type DeleteContext } from '../../../../../src/ui/znodes/edit/delete';
@@ -165,6 +166,23 @@ describe('the delete command', () => {
       'canceled',
     );
     expect(client.paths()).toContain('/leaf');
+  });
+
+  it('shows wider access before a long list of hazards, and cuts neither', async () => {
+    const flow = new ChangeFlow('dev', as('no'));
+    const at = path('/leaf');
+    const rateLimiter = new RateLimiter();
+    const review = await flow.review(
+      planDelete(await scan(flow.session.client, [at], { rateLimiter })),
+    );
+    const hazard = { application: '', severity: 'warning', path: at, remedy: '' } as const;
+    const hazards = Array.from({ length: 20 }, (_, n) => ({ ...hazard, effect: `Harm ${n}.` }));
+    const warnings = new Map([['aclOpened' as const, [at]]]);
+    const question = { message: '', action: '', details: [] };
+    await expect(flow.commit({ ...review, hazards, warnings }, question, '')).rejects.toThrow(
+      'canceled',
+    );
+    expect(plainLines(user.asked.at(-1) ?? '')).toMatch(/Access gets wider.*Harm 0.*Harm 19/s);
   });
 
   it('names the owners of other clients’ ephemeral znodes, without values, and warns that they cannot be restored', async () => {
