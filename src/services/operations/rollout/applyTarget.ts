@@ -11,7 +11,11 @@ import {
   describeDifferences,
   type ServerDifference,
 } from '../../../domain/operations/apply/differences';
-import { collectLines, type ServerLines } from '../../../domain/operations/apply/members';
+import {
+  collectLines,
+  refuseStranger,
+  type ServerLines,
+} from '../../../domain/operations/apply/members';
 import { buildServerFiles, type OwnFiles } from '../../../domain/operations/apply/serverFiles';
 import {
   compareRecorded,
@@ -27,7 +31,12 @@ import type { EnsembleSampler } from '../../health/monitor/sampler';
 import { type ApplyStore, digestText } from './applyStore';
 import type { LiveServer, RolloutTarget } from './options';
 import { commitList, listVersionOf } from './reconfig';
-import { readAllReported, readReported, type ReportSummary } from './reportedSettings';
+import {
+  probeNewServer,
+  readAllReported,
+  readReported,
+  type ReportSummary,
+} from './reportedSettings';
 
 /** One server of the plan. */
 export interface WantedServer {
@@ -67,12 +76,15 @@ export class ApplyTarget implements RolloutTarget {
   readonly key: string;
   readonly goal: RolloutTarget['goal'];
   readonly addresses: NonNullable<RolloutTarget['addresses']>;
+  readonly unconfirmed: readonly number[];
   private readonly lines: ServerLines;
 
   constructor(private readonly parts: TargetParts) {
     const { servers, running, method, sampler } = parts;
     const members = servers.flatMap(({ id, line }) => (line ? [[id, line] as const] : []));
-    this.lines = new Map([...collectLines(running.lines), ...members]);
+    const live = collectLines(running.lines);
+    this.lines = new Map([...live, ...members]);
+    this.unconfirmed = members.flatMap(([id]) => (live.has(id) ? [] : id));
     const seats = members.map(([id, { role }]) => ({ id, isVoter: role === 'participant' }));
     this.goal = seats.length > 0 ? { seats, method } : undefined;
     this.addresses = servers.flatMap(({ id, line, own }) => {
@@ -114,6 +126,18 @@ export class ApplyTarget implements RolloutTarget {
       unknown: isKnown ? [] : Object.keys(wanted).filter((name) => !isReported(name, reported)),
       isRecorded: last !== undefined,
     };
+  }
+
+  async checkNewServers(): Promise<string[]> {
+    const { sampler, store, rolloutKey, running } = this.parts;
+    const isUnfinished = (await store.read(rolloutKey)) !== undefined;
+    const refusals = this.addresses
+      .filter(({ id }) => this.unconfirmed.includes(id))
+      .map(async (server) => {
+        const conf = await probeNewServer(sampler, server);
+        return conf ? refuseStranger(server, conf, collectLines(running.lines), isUnfinished) : [];
+      });
+    return (await Promise.all(refusals)).flat();
   }
 
   async isStale(live: LiveServer): Promise<boolean | undefined> {

@@ -1,7 +1,11 @@
 import { isWildcardAddress } from '../../../domain/capacity/config/common/serverLine';
 import { zxidOf } from '../../../domain/health/monitoring/disagreements';
 import { type EnsembleModel, modelEnsemble } from '../../../domain/health/monitoring/ensembleModel';
-import { type EnsembleSample, memberAt } from '../../../domain/health/monitoring/ensembleSample';
+import {
+  type EnsembleSample,
+  memberAt,
+  type MemberSample,
+} from '../../../domain/health/monitoring/ensembleSample';
 import { rolloutIdOf } from '../../../domain/operations/rollout/liveState';
 import {
   type DynamicConfig,
@@ -30,7 +34,9 @@ export class RolloutObserver {
   private readonly hosts = new Map<number, string>();
   private readonly accounts: Accounts;
   private readonly answered = new Set<string>();
-  private readonly planned = new Set<string>();
+  /** The hosts of the servers that only the target names, by ID. */
+  private readonly planned = new Map<number, string>();
+  private readonly withheld = new Set<string>();
   private readonly named: readonly string[];
 
   constructor(
@@ -39,7 +45,7 @@ export class RolloutObserver {
   ) {
     const { reach, readOptions } = sampler;
     const isAllowed = (host: string, address: string): boolean =>
-      this.planned.has(host) || reach.isAllowed(host, address);
+      this.isPlanned(host) || reach.isAllowed(host, address);
     this.readOptions = { ...readOptions, signal, isAllowed, connectedTo: undefined };
     this.accounts = new Accounts(readOptions.now);
     this.named = knownServers(reach.connectString, []).map(({ address }) => address);
@@ -78,13 +84,25 @@ export class RolloutObserver {
   /** Adds a server that no member may list, unless its ID is known. */
   add(id: number, host: string, target: HostPort, isPlanned = false): void {
     if (this.servers.some((one) => one.id === id)) return;
-    if (isPlanned) this.planned.add(target.host);
+    if (isPlanned) this.planned.set(id, target.host);
     if (!this.hosts.has(id)) this.hosts.set(id, host);
     const address = formatHost(target);
     const index = this.servers.findIndex((one) => one.address === address);
     const server = { address, target, id, isVoter: undefined, ownPort: target.port };
     if (index < 0) this.servers.push(server);
     else if (this.servers[index]?.id === undefined) this.servers[index] = server;
+  }
+
+  /** Keeps a planned server from being contacted, and samples it as down, unless the user named it. */
+  withhold(id: number): void {
+    const { address } = this.servers.find((one) => one.id === id) ?? {};
+    if (address && this.planned.has(id) && !this.named.includes(address))
+      this.withheld.add(address);
+  }
+
+  /** Allows contacting a server that was withheld. */
+  confirm(target: HostPort): void {
+    this.withheld.delete(formatHost(target));
   }
 
   /**
@@ -112,6 +130,17 @@ export class RolloutObserver {
     await this.sample();
   }
 
+  private isPlanned(host: string): boolean {
+    return [...this.planned.values()].includes(host);
+  }
+
+  private async read(server: KnownServer): Promise<MemberSample> {
+    const { address, id, isVoter } = server;
+    return this.withheld.has(address)
+      ? { address, id, isVoter, kind: 'unreachable', failure: 'refused', reason: '', refusals: [] }
+      : readServer(server, this.sampler.admin, this.readOptions);
+  }
+
   private learn({ members }: DynamicConfig): void {
     const { connectString, tls, addressMap } = this.sampler.reach;
     for (const { id, host } of members)
@@ -122,16 +151,13 @@ export class RolloutObserver {
   }
 
   private async sample(): Promise<EnsembleSample> {
-    const { admin } = this.sampler;
-    const read = await Promise.all(
-      this.servers.map((server) => readServer(server, admin, this.readOptions)),
-    );
+    const read = await Promise.all(this.servers.map((server) => this.read(server)));
     const at = this.readOptions.now();
     this.accounts.follow({ at, members: read });
     const members = read.map((member, index) => {
       const { address, kind } = member;
       if (kind === 'answered' || kind === 'notServing') this.answered.add(address);
-      const isPlanned = this.planned.has(this.servers[index]?.target.host ?? '');
+      const isPlanned = this.isPlanned(this.servers[index]?.target.host ?? '');
       return {
         ...member,
         hasAnswered: this.answered.has(address),

@@ -23,6 +23,10 @@ export interface RolloutTarget {
   readonly only?: readonly string[] | undefined;
   /** The servers of the goal. Only those that no member lists yet are taken from here. */
   readonly addresses?: readonly { id: number; host: string; client: HostPort }[] | undefined;
+  /** The servers whose addresses come from the user's files. A preview takes them to be down. */
+  readonly unconfirmed?: readonly number[] | undefined;
+  /** Contacts those servers once the user has agreed. Returns refusals, in localized sentences. */
+  checkNewServers?(): Promise<readonly string[]>;
   /**
    * Checks a server's live settings, apart from its list. It is called again after a restart.
    * Undefined means that they can't show it, so the server is restarted once.

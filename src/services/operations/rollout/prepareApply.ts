@@ -4,11 +4,7 @@ import { plannedHeapMiB, type PlanFacts } from '../../../domain/capacity/config/
 import { noteText } from '../../../domain/capacity/config/common/noteText';
 import { ownHeapMiB } from '../../../domain/capacity/config/targets/javaEnv';
 import type { ServerDifference } from '../../../domain/operations/apply/differences';
-import {
-  chooseMembers,
-  collectLines,
-  refuseStranger,
-} from '../../../domain/operations/apply/members';
+import { chooseMembers, collectLines } from '../../../domain/operations/apply/members';
 import {
   refuseFile,
   refuseServers,
@@ -25,6 +21,7 @@ import {
   refuseChanges,
   refuseUnconfirmed,
 } from '../../../domain/operations/apply/settings';
+import { displayName } from '../../../domain/znodes/displayName';
 import { knownServers } from '../../../zk/admin/dynamicConfig';
 import type { Writer } from '../../../zk/api/writer';
 import type { EnsembleSampler } from '../../health/monitor/sampler';
@@ -35,12 +32,7 @@ import { readConfigFolder } from './configFolder';
 import type { RolloutDriver } from './driver';
 import type { RolloutTarget } from './options';
 import { findReconfigRefusal } from './reconfig';
-import {
-  probeNewServer,
-  readAllReported,
-  type ReportSummary,
-  summarizeReports,
-} from './reportedSettings';
+import { readAllReported, type ReportSummary, summarizeReports } from './reportedSettings';
 
 export interface PrepareOptions {
   /** The plan, evaluated in English. */
@@ -159,13 +151,6 @@ export async function prepareApply(options: PrepareOptions): Promise<PreparedApp
   const serving = checks.filter(({ id }) => reported.has(id));
   if (!startsOver && !checks.some(({ changes }) => changes.isRecorded))
     problems.push(...refuseUnconfirmed(serving.flatMap(({ changes }) => changes.unknown)));
-  const strangers = target.addresses
-    .filter(({ id }) => !live.has(id))
-    .map(async (server) => {
-      const conf = await probeNewServer(sampler, server);
-      return conf ? refuseStranger(server, conf, live, saved !== undefined) : [];
-    });
-  problems.push(...(await Promise.all(strangers)).flat());
   const leaving = answering.flatMap(({ id, address }) => (members.has(id) ? [] : address));
   if (knownServers(sampler.reach.connectString, []).every((one) => leaving.includes(one.address)))
     problems.push(
@@ -183,6 +168,11 @@ export async function prepareApply(options: PrepareOptions): Promise<PreparedApp
         options.folder,
       ),
     );
+  }
+  // The differences show only the host that the other servers use.
+  for (const { id, host, client } of target.addresses) {
+    if (!live.has(id) && client.host !== host)
+      notes.push(l10n.t('Server {0} will be contacted at {1}.', id, displayName(client.host)));
   }
   // A sync can leave old data in place. ZOOKEEPER-4925 (3.9.3) even does so for a former member.
   if (!folder.isLocal && differences.some(({ change }) => change === 'add'))

@@ -53,6 +53,8 @@ class Rollout extends RolloutWatch {
   async run(driver: RolloutDriver): Promise<RolloutOutcome> {
     let heartbeat;
     try {
+      const refusals = (await this.options.target.checkNewServers?.()) ?? [];
+      if (refusals.length > 0) throw new UserError(refusals.join(' '));
       await this.tracker.start();
       await this.takeOver();
       // A write error is reported by the save before the next action.

@@ -91,6 +91,8 @@ export class RolloutTracker {
     this.interrupted = pending?.step.id;
     for (const note of notes) {
       observer.add(note.id, note.host, note.target);
+      // Only a rollout that the user agreed to leaves a record.
+      observer.confirm(note.target);
       this.notes.set(note.id, note);
     }
     // A restart that ended in its last step would leave the next one nothing to do.

@@ -45,6 +45,7 @@ export class RolloutWatch {
   async preview(): Promise<RolloutPreview> {
     const { tracker } = this;
     await tracker.start();
+    for (const id of this.options.target.unconfirmed ?? []) tracker.observer.withhold(id);
     const others = await this.records.readOthers(tracker.observer.names);
     const last = findLast(others);
     if (last && !tracker.adopt(last)) tracker.startOver();

@@ -1,11 +1,15 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, type TestContext, it } from 'vitest';
 import { createSampler } from '../../../../../src/cli/shared/ensemble';
+import { collectLines } from '../../../../../src/domain/operations/apply/members';
 import { decideRestart } from '../../../../../src/domain/operations/rollout/decide';
+import { ApplyStore } from '../../../../../src/services/operations/rollout/applyStore';
+import { ApplyTarget } from '../../../../../src/services/operations/rollout/applyTarget';
 import type { RolloutDriver } from '../../../../../src/services/operations/rollout/driver';
 import {
   restartTarget,
@@ -14,6 +18,7 @@ import {
 import { previewRollout, runRollout } from '../../../../../src/services/operations/rollout/rollout';
 import { createNodeClient } from '../../../../../src/zk/engine/nodeClient';
 import { startTestSandbox } from '../../../../integration/sandbox/sandboxSupport';
+import { sampleFacts } from '../../../domain/capacity/config/configSupport';
 
 type Act = (id: number) => Promise<unknown>;
 
@@ -54,7 +59,7 @@ async function setUp({ onTestFinished }: TestContext, { isEnsemble = true, alsoA
     await writeFile(file, JSON.stringify({ ...record, ...change }));
     acted.length = 0;
   };
-  return { ensemble, sampler, acted, restart, run, preview, interrupt };
+  return { ensemble, sampler, acted, restart, run, preview, interrupt, options };
 }
 
 describe.concurrent('a rolling restart', { timeout: 60_000 }, () => {
@@ -197,4 +202,41 @@ describe.concurrent('a rolling restart', { timeout: 60_000 }, () => {
     await once(orphan, 'exit');
     t.expect([(await run()).ending, acted]).toEqual(['done', [3]]);
   });
+});
+
+it('contacts a new server from zoo.cfg only after the preview', { timeout: 60_000 }, async (t) => {
+  const { sampler, options, run, acted } = await setUp(t);
+  let contacts = 0;
+  const stranger = createServer((socket) => {
+    contacts++;
+    socket.on('error', () => {}).resume();
+    socket.end('This ZooKeeper instance is not currently serving requests\n');
+  }).listen(0, '127.0.0.1');
+  t.onTestFinished(() => void stranger.close());
+  await once(stranger, 'listening');
+  const { port } = stranger.address() as AddressInfo;
+  const lines = [1, 2, 3, 4].map((id): [string, string] => [
+    `server.${id}`,
+    `127.0.0.1:288${id}:388${id};${port}`,
+  ]);
+  const own = { zooCfg: '', javaEnv: '', isShared: true };
+  const target = new ApplyTarget({
+    facts: sampleFacts('cache', { voters: 3, observers: 0 }),
+    planFile: 'zk.zkplan.json',
+    sampler,
+    writer: undefined,
+    store: new ApplyStore(join(options.recordFolder, 'apply')),
+    rolloutKey: 'key',
+    running: { lines: lines.slice(0, 3), version: '0', tickTime: 2000 },
+    servers: [...collectLines(lines)].map(([id, line]) => ({ id, line, own, reported: undefined })),
+    departing: [],
+    method: 'restarts',
+    startsOver: false,
+  });
+  const { verdict, remaining } = await previewRollout({ ...options, target });
+  t.expect([contacts, verdict]).toEqual([0, 'safe']);
+  t.expect(remaining).toContainEqual(t.expect.objectContaining({ id: 4, action: 'start' }));
+  const { ending, explanation } = await run(undefined, { target });
+  t.expect([ending, acted]).toEqual(['refused', []]);
+  t.expect(explanation.join()).toContain('To make it server 4, stop it');
 });
