@@ -13,6 +13,8 @@ import {
   describeUnmonitored,
   formatLoad,
   formatLoads,
+  isLoadEven,
+  isSettled,
 } from '../../domain/operations/balance/rebalanceText';
 import { formatSessionId } from '../../domain/znodes/format';
 import type { ClientReader } from '../../services/operations/balance/clientReader';
@@ -90,7 +92,7 @@ type Values = OptionValues<typeof options>;
 export const command = defineCommand({
   summary: l10n.t('Even out the clients across the servers'),
   description: l10n.t(
-    'Closes no connections without --apply. With it, exits with 0 only if the servers end up even.',
+    'Closes no connections without --apply. With it, exits with 0 only if the load ends up even, or too small to move.',
   ),
   arguments: [CONNECTION],
   options,
@@ -137,7 +139,7 @@ async function run(connection: string, values: Values): Promise<number> {
           : undefined;
     const outcome = await act(reader, closer, settings);
     await write(values.json ? formatJson(plan, outcome) : formatOutcome(outcome));
-    return outcome.ending === 'even' ? EXIT.ok : EXIT.failed;
+    return isSettled(outcome.ending) ? EXIT.ok : EXIT.failed;
   });
 }
 
@@ -249,12 +251,12 @@ function formatOutcome({ ending, plan, rounds, closed, disturbed, abandoned }: O
 }
 
 function planToJson(plan: RebalancePlan) {
-  const { by, servers, moves, tolerance, isEven, willBeEven, protectedCounts } = plan;
+  const { by, servers, moves, tolerance, protectedCounts } = plan;
   return {
     by,
     tolerance,
-    isEven,
-    willBeEven,
+    isEven: isLoadEven(plan, 'before'),
+    willBeEven: isLoadEven(plan, 'after'),
     servers: servers.map(({ member: { id, address }, ...loads }) => ({ id, address, ...loads })),
     moves: moves.map(({ id, address, server }) => ({ id: formatSessionId(id), address, server })),
     protected: Object.fromEntries(protectedCounts),

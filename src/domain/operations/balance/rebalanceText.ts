@@ -8,6 +8,7 @@ import { MIN_TOLERANCE, type RebalancePlan } from './rebalancePlan';
 
 /**
  * Why rebalancing ended.
+ * - `tooSmall`: the load is uneven, but the differences are too small to be worth moving clients
  * - `limited`: the load is as even as the sessions that may move allow
  * - `noProgress`: the moved clients don't reach the servers that have too few
  * - `nothingClosed`: the commands ran, but the connections are still open
@@ -16,6 +17,7 @@ import { MIN_TOLERANCE, type RebalancePlan } from './rebalancePlan';
  */
 export type Ending =
   | 'even'
+  | 'tooSmall'
   | 'limited'
   | 'canceled'
   | 'noProgress'
@@ -24,16 +26,33 @@ export type Ending =
   | 'lost'
   | Danger;
 
+/** Checks that the load is even. A small load such as 1 / 7 / 0 is within tolerance, but uneven. */
+export const isLoadEven = (plan: RebalancePlan, when: 'before' | 'after'): boolean =>
+  (when === 'before' ? plan.isEven : plan.willBeEven) &&
+  !isUneven(plan.servers.map((server) => server[when]));
+
+/** Returns why a plan has no moves. */
+export const findIdleEnding = (plan: RebalancePlan): Ending =>
+  isLoadEven(plan, 'before') ? 'even' : plan.isEven ? 'tooSmall' : 'limited';
+
+/** Checks whether rebalancing ended because nothing was left to do. */
+export const isSettled = (ending: Ending): boolean => ending === 'even' || ending === 'tooSmall';
+
 /** Explains an ending in full sentences, with the next step if there is one. */
 export function describeEnding(ending: Ending, plan: RebalancePlan): string {
   switch (ending) {
     case 'even':
-      return plan.by === 'connections' && isUneven(plan.servers.map(({ before }) => before))
+      return l10n.t('The load is balanced.');
+    case 'tooSmall':
+      return plan.by === 'connections'
         ? l10n.t(
             'The load is uneven, but within {0} connections of an even share. If these clients are busy, balance request rates instead.',
             MIN_TOLERANCE,
           )
-        : l10n.t('The load is balanced.');
+        : l10n.t(
+            'The load is uneven, but within {0} requests per second of an even share.',
+            MIN_TOLERANCE,
+          );
     case 'limited':
       return l10n.t('The load is still uneven, but no other movable session would help.');
     case 'canceled':
@@ -91,8 +110,8 @@ export function describeProtected({ protectedCounts, willBeEven }: RebalancePlan
 
 /** Summarizes a plan in one or two sentences. */
 export function describePlan(plan: RebalancePlan): string {
-  const { moves, isEven } = plan;
-  if (moves.length === 0) return describeEnding(isEven ? 'even' : 'limited', plan);
+  const { moves } = plan;
+  if (moves.length === 0) return describeEnding(findIdleEnding(plan), plan);
   return l10n.t(
     'Sessions to move: {0}. Each is disconnected for about a second, possibly more than once.',
     formatCount(moves.length),

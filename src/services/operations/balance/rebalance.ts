@@ -17,7 +17,7 @@ import {
   planRebalance,
   type RebalancePlan,
 } from '../../../domain/operations/balance/rebalancePlan';
-import type { Ending } from '../../../domain/operations/balance/rebalanceText';
+import { type Ending, findIdleEnding } from '../../../domain/operations/balance/rebalanceText';
 import { awaitReconnects } from './awaitReconnects';
 import { type ClientReader, describeRefusal } from './clientReader';
 
@@ -189,10 +189,10 @@ class Run {
   private findEnding(plan: RebalancePlan, idleRounds: number): Ending | undefined {
     if (this.options.signal?.aborted) return 'canceled';
     // An even load needs no action, so there is nothing that a danger could stop.
-    if (this.rounds === 0 && plan.isEven) return 'even';
+    if (this.rounds === 0 && plan.isEven) return findIdleEnding(plan);
     const danger = this.findDanger(this.input.survey);
     if (danger) return danger;
-    if (plan.moves.length === 0) return plan.isEven ? 'even' : 'limited';
+    if (plan.moves.length === 0) return findIdleEnding(plan);
     return idleRounds > this.maxMoves + 2 ? 'noProgress' : undefined;
   }
 

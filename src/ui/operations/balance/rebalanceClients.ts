@@ -19,6 +19,7 @@ import {
   describeUnmonitored,
   formatLoad,
   formatLoads,
+  isSettled,
 } from '../../../domain/operations/balance/rebalanceText';
 import { displayName } from '../../../domain/znodes/displayName';
 import type { ClientReader } from '../../../services/operations/balance/clientReader';
@@ -235,7 +236,7 @@ async function run(
   );
   const reasons = ending === 'limited' ? describeProtected(plan).map((line) => line.trim()) : [];
   ui.notify({
-    severity: ending === 'even' || ending === 'canceled' ? 'info' : 'warning',
+    severity: isSettled(ending) || ending === 'canceled' ? 'info' : 'warning',
     message: [describeEnding(ending, plan), summary, ...reasons].join(' '),
   });
 }

@@ -1,12 +1,12 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import * as clientReader from '../../../../src/cli/operations/clientReader';
-import { parseCommandLine } from '../../../../src/cli/parser';
 import { resolveEnsemble } from '../../../../src/cli/shared/ensemble';
 import { reportingClient } from '../../../fakes/reportingClient';
+import { zkwInProcess } from '../../../integration/zkwProcess';
 import { SimulatedEnsemble } from '../../services/operations/balance/simulatedEnsemble';
 
-it('requires --confirm even if the first plan has no moves, since the next one may', async () => {
-  const reader = new SimulatedEnsemble([10, 10, 10]);
+function rebalance(counts: number[], flags: string) {
+  const reader = new SimulatedEnsemble(counts);
   const client = reportingClient('server.1=zk1:2888:3888;2181');
   // vi.mock would have no effect if another file in this process has already loaded the command.
   const spy = vi
@@ -15,8 +15,20 @@ it('requires --confirm even if the first plan has no moves, since the next one m
       task(reader as never, client, await resolveEnsemble(name, values)),
     );
   onTestFinished(() => spy.mockRestore());
-  const invocation = await parseCommandLine(
-    'rebalance zk1:2181 --apply --via env --json'.split(' '),
-  );
-  await expect('run' in invocation && invocation.run()).rejects.toThrow('add --confirm zk1:2181');
+  return zkwInProcess(`rebalance zk1:2181 --apply --shed --json ${flags}`.trim().split(' '));
+}
+
+it('requires --confirm even if the first plan has no moves, since the next one may', async () => {
+  expect((await rebalance([10, 10, 10], '')).stderr).toContain('add --confirm zk1:2181');
+});
+
+it.each([
+  [[1, 7, 0], false, 'tooSmall'],
+  [[3, 2, 3], true, 'even'],
+])('moves none of %j clients, and reports isEven: %s', async (counts, isEven, ending) => {
+  const { code, stdout } = await rebalance(counts, '--confirm zk1:2181');
+  expect([code, JSON.parse(stdout)]).toMatchObject([
+    0,
+    { isEven, willBeEven: isEven, moves: [], result: { ending } },
+  ]);
 });
