@@ -5,6 +5,7 @@ import { isEphemeral, nextSequence, type ZnodeStat } from '../../../domain/znode
 import type { ZkReader } from '../../../zk/api/client';
 import { ZkError } from '../../../zk/api/errors';
 import { HIDDEN_ACL } from '../../../zk/api/permission';
+import { readPresence } from '../../../zk/api/presence';
 import type { RateLimiter } from '../../../zk/api/rateLimiter';
 import { readTree, type FoundZnode } from '../subtree/readTree';
 import type { DeleteDraft } from './changePlan';
@@ -67,7 +68,7 @@ export interface Obstacle {
 export interface SubtreeScan {
   /** The existing roots, excluding any that are nested in another root. */
   readonly roots: readonly ZPath[];
-  /** Roots that do not exist. */
+  /** The given paths that do not exist, including nested ones. */
   readonly missing: readonly ZPath[];
   /** The znodes grouped by depth, parents first. */
   readonly levels: readonly (readonly ScannedZnode[])[];
@@ -99,7 +100,7 @@ export async function scan(
   options: SubtreeScanOptions,
 ): Promise<SubtreeScan> {
   const scanner = new Scanner(client, options);
-  return scanner.run(withoutNested(roots));
+  return scanner.run(roots);
 }
 
 class Scanner {
@@ -125,14 +126,15 @@ class Scanner {
     this.limit = options.maxZnodes ?? MAX_ZNODES;
   }
 
-  async run(roots: readonly ZPath[]): Promise<SubtreeScan> {
+  async run(paths: readonly ZPath[]): Promise<SubtreeScan> {
+    const roots = withoutNested(paths);
     const { counts, levels, obstacles, missing } = this;
     for (const root of roots) await this.walk(root);
     await this.checkQuotas(roots);
     const present = roots.filter((root) => !missing.includes(root));
     return {
       roots: present,
-      missing,
+      missing: [...missing, ...(await this.findMissingBelow(roots, paths))],
       levels,
       counts,
       obstacles,
@@ -164,6 +166,14 @@ class Scanner {
       if (!ZkError.is(error, 'NoNode')) throw error;
       this.missing.push(root);
     }
+  }
+
+  private async findMissingBelow(roots: readonly ZPath[], paths: readonly ZPath[]) {
+    const walked = new Set(roots);
+    const nested = [...new Set(paths)].filter((path) => !walked.has(path));
+    const read = (path: ZPath) => readPresence(this.client, path);
+    const found = await this.options.rateLimiter.map(nested, read, 'read');
+    return nested.filter((_, at) => !found[at]);
   }
 
   private handleReadError({ path, depth, stat }: FoundZnode, error: ZkError): void {
