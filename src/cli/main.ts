@@ -9,7 +9,12 @@ import { progress } from './shared/progress';
 
 /** Runs `zkw` and returns its exit code once stdout is flushed. Errors are printed, never thrown. */
 export async function runCli(argv: readonly string[]): Promise<number> {
-  Object.assign(reported, { hasOutput: false, isIncomplete: false, messages: [] });
+  Object.assign(reported, {
+    hasOutput: false,
+    isIncomplete: false,
+    failure: undefined,
+    messages: [],
+  });
   const code = await runCommand(argv);
   // `process.exit` discards output that a slow reader hasn't consumed.
   await write('');
@@ -35,10 +40,11 @@ async function runCommand(argv: readonly string[]): Promise<number> {
     }
     errorCode = invocation.command.errorCode ?? errorCode;
     const code = await invocation.run();
+    const failure = reported.isIncomplete ? ({ code: 'incomplete' } as const) : reported.failure;
     // Results such as a failed check explain their own exit code.
-    if (code !== EXIT.ok && (reported.isIncomplete || !reported.hasOutput)) {
-      const kind = code === EXIT.usage ? 'usage' : reported.isIncomplete ? 'incomplete' : 'failed';
-      await printJsonError(argv, { code: kind }, reported.messages.join('\n'));
+    if (code !== EXIT.ok && (failure || !reported.hasOutput)) {
+      const kind = code === EXIT.usage ? 'usage' : (failure?.code ?? 'failed');
+      await printJsonError(argv, { ...failure, code: kind }, reported.messages.join('\n'));
     }
     return code;
   } catch (error) {

@@ -45,6 +45,7 @@ import {
   resolveEnsemble,
   withClient,
 } from '../shared/ensemble';
+import { isUsageFailure } from '../shared/failure';
 import { printError, singleLine, write } from '../shared/output';
 import { progress } from '../shared/progress';
 import { readSavedConnections } from '../shared/savedConnections';
@@ -248,7 +249,7 @@ async function watchEnsemble(
       return watch(client, { ...scope, client, chroot, rateLimiter });
     });
   } catch (error) {
-    if (wasConnected || !(error instanceof UserError)) throw error;
+    if (wasConnected || !(error instanceof UserError) || isUsageFailure(error)) throw error;
     // Servers without a quorum accept no session, but they still report their state.
     printError(error.message);
     const report = await watch(createNodeClient({ connectString }), undefined);

@@ -25,9 +25,12 @@ export function explainConnectError(
   state: ConnectionState,
   { name, connectString }: ErrorContext,
 ): UserError {
-  const code = classifyError(cause).code === 'authFailed' ? 'authFailed' : 'cannotConnect';
-  const toError = (text: string): UserError => new CodedError({ code }, text, { cause });
   const failure = 'failure' in state ? state.failure : undefined;
+  const isRejected = classifyError(cause).code === 'authFailed';
+  // Scripts retry after `cannotConnect`, which can't help if something must be installed first.
+  const code =
+    failure?.kind === 'needsSetup' ? 'usage' : isRejected ? 'authFailed' : 'cannotConnect';
+  const toError = (text: string): UserError => new CodedError({ code }, text, { cause });
   if (failure?.kind === 'unknownHost' && name === connectString && /^[\w-]+$/.test(name)) {
     const text = l10n.t(
       '{0} is neither a saved connection nor a known host. List the saved ones with zkw connections.',

@@ -61,3 +61,6 @@ export function classifyError(error: unknown): CommandFailure {
   if (error instanceof ZkError) return { code: ZK_CODES[error.code] ?? 'failed', path: error.path };
   return error instanceof Error ? classifyError(error.cause) : { code: 'failed' };
 }
+
+/** Checks whether the command line or this machine's setup is at fault, and not the servers. */
+export const isUsageFailure = (error: unknown): boolean => classifyError(error).code === 'usage';

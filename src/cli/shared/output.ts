@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { displayWidth, padToWidth } from '../../domain/common/columns';
 import { escapeUnit } from '../../domain/common/escape';
 import { displayName } from '../../domain/znodes/displayName';
+import type { CommandFailure } from './failure';
 import { progress } from './progress';
 
 /** Escapes control characters so that an untrusted name cannot inject a new line of output. */
@@ -38,7 +39,13 @@ export function isoTime(ms: number): string {
 export class OutputClosed extends Error {}
 
 /** The running command's reports so far, for its JSON error. */
-export const reported = { hasOutput: false, isIncomplete: false, messages: [] as string[] };
+export const reported = {
+  hasOutput: false,
+  isIncomplete: false,
+  /** Why a change is incomplete. */
+  failure: undefined as CommandFailure | undefined,
+  messages: [] as string[],
+};
 const MAX_MESSAGES = 10;
 
 let outputError: NodeJS.ErrnoException | undefined;

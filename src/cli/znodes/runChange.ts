@@ -29,6 +29,7 @@ import {
   describeReview,
   describeUndo,
 } from '../../services/znodes/changes/reviewText';
+import type { Stop } from '../../services/znodes/changes/stop';
 import { UndoFiles, type UndoFilesOptions } from '../../services/znodes/changes/undoFiles';
 import { identifyEnsemble, stayOnEnsemble } from '../../services/znodes/identity/readIdentity';
 import type { ZkClient } from '../../zk/api/client';
@@ -38,7 +39,7 @@ import { EXIT, type OptionValues, UsageError } from '../shared/command';
 import { CONFIRM_OPTION, confirmChange } from '../shared/confirmation';
 import { requireChroot, requireWritableServer } from '../shared/connect';
 import { createRateLimiter, type Ensemble, type EnsembleValues } from '../shared/ensemble';
-import { ERROR_CODES } from '../shared/failure';
+import { type CommandFailure, ERROR_CODES } from '../shared/failure';
 import { formatChange, printError, reported, write } from '../shared/output';
 import { progress } from '../shared/progress';
 import { undoFolder } from '../shared/stateFolder';
@@ -144,7 +145,7 @@ export async function runChange(plan: ChangePlan, context: ChangeContext): Promi
   if (!values.apply || review.count === 0) {
     if (missing) printError(l10n.t('to apply this change, add --apply {0}', missing));
     const { refused } = review.changes;
-    reported.isIncomplete ||= refused.length > 0;
+    reported.failure = classifyShortfall(refused);
     return {
       code: refused.length > 0 ? EXIT.failed : 0,
       refused,
@@ -152,9 +153,29 @@ export async function runChange(plan: ChangePlan, context: ChangeContext): Promi
     };
   }
   const { outcome, ...report } = await applyChange(review, missing, context);
-  reported.isIncomplete ||= report.code !== EXIT.ok;
+  reported.failure = classifyShortfall(report.refused, outcome.stop);
   printError(describeWritten(outcome));
   return report;
+}
+
+const SHORTFALL_CODES: Partial<Record<Refusal['why'] | Stop['reason'], CommandFailure['code']>> = {
+  noPermission: 'noAuth',
+  changed: 'badVersion',
+  exists: 'nodeExists',
+  newChildren: 'notEmpty',
+  readOnly: 'readOnly',
+};
+
+/** Returns the error of an incomplete change. It names the cause only if there is just one. */
+export function classifyShortfall(
+  refused: readonly Refusal[],
+  stop?: Stop,
+): CommandFailure | undefined {
+  const causes = stop ? [{ path: stop.path, why: stop.reason }, ...refused] : refused;
+  const [first] = causes;
+  if (!first) return undefined;
+  const code = causes.every(({ why }) => why === first.why) && SHORTFALL_CODES[first.why];
+  return code ? { code, path: first.path } : { code: 'incomplete' };
 }
 
 /** The result of a plan's `apply`. Some planners stop at the first conflict, and refuse nothing. */

@@ -9,6 +9,7 @@ import {
   applyChange,
   CHANGE_OPTIONS,
   checkChange,
+  classifyShortfall,
   describeWritten,
   findMissingFlags,
   formatChanges,
@@ -76,7 +77,7 @@ export async function runWrite(
   if (values['dry-run']) {
     await write(formatChanges(review.changes, values));
     if (missing) printError(l10n.t('to apply this change, add {0}', missing));
-    reported.isIncomplete = refused.length > 0;
+    reported.failure = classifyShortfall(refused);
     return unwritten.code;
   }
   const report = review.count > 0 ? await applyChange(review, missing, context) : unwritten;
@@ -85,7 +86,9 @@ export async function runWrite(
   if (values.json) {
     const skipped = report.refused.map(({ path, why }) => ({ path, reason: why }));
     const result = { path, created, updated, deleted, skipped, complete: code === EXIT.ok };
-    await write(`${JSON.stringify({ ...result, ...context.json })}\n`);
+    const failure = classifyShortfall(report.refused, outcome?.stop);
+    const error = failure && { ...failure, message: reported.messages.join('\n') };
+    await write(`${JSON.stringify({ ...result, ...context.json, error })}\n`);
   } else if (plan.kind === 'create' && code === EXIT.ok) await write(`${path}\n`);
   if (outcome) printSummary(describeWritten(outcome));
   return code;

@@ -32,7 +32,8 @@ const list = async (top: string) => [...(await walked(address, top)).keys()];
 beforeAll(async () => {
   address = (await emptyServer()).connectString;
   writeFileSync(file, '/x: 1\n');
-  await create('/app/a', '/closed/a');
+  await create('/app/a', '/closed/a', '/frozen/a');
+  await run('acl C /frozen world:anyone:r --force');
   await run('acl C /closed/a world:anyone:a --force');
 });
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -77,6 +78,15 @@ it.each([
   ['rm C /app', 1, 'notEmpty'],
   ['set C /app x --if-version 7', 1, 'badVersion'],
   ['get C /closed/a', 1, 'noAuth'],
+  ['set C /frozen x', 1, 'noAuth'],
+  ['create C /frozen/b', 1, 'noAuth'],
+  ['rm C /frozen/a --no-undo', 1, 'noAuth'],
+  ['acl C /frozen world:anyone:cdrwa --force', 1, 'noAuth'],
+  ['acl -R C /frozen world:anyone:cdrwa --force', 1, 'noAuth'],
+  ['cp C /app /frozen/b', 1, 'noAuth'],
+  ['import F C /frozen --apply', 1, 'noAuth'],
+  ['ls C /app --kerberos', 2, 'usage'],
+  ['check C --kerberos', 2, 'usage'],
   ['ls -R C /closed', 1, 'incomplete'],
   ['export C /closed', 1, 'incomplete'],
   ['rm C /zookeeper', 1, 'failed'],
@@ -98,6 +108,8 @@ it('deletes several paths as one change, or none of them', async () => {
     4,
     { path: '/many/nope', message: expect.stringContaining('nothing was deleted') as string },
   ]);
+  for (const line of ['rm -r C /many /many/nope', 'rm C /many/b /many/b/nope'])
+    expect(await fail(line)).toMatchObject([4, { path: line.split(' ').at(-1) }]);
   expect((await run('rm C /many/*')).stderr).toContain('Patterns are not expanded');
   expect(await list('/many')).toEqual(before);
   const line = 'rm C /many/a /many/a/child /many/b /many/nope --ignore-missing --json';
