@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { isLoneServer } from '../../src/domain/capacity/rollout/state';
 import type { RolloutRow } from '../../src/domain/operations/rollout/progress';
 import type { FromHealthPage } from '../../src/protocol/health';
 import type { RolloutInstruction, RolloutRequest, RolloutView } from '../../src/protocol/rollout';
@@ -51,7 +52,10 @@ export function Rollout(view: RolloutView) {
           rows={rows}
           rowProps={({ id, phase }) => ({ key: id, 'data-phase': phase })}
           columns={[
-            { title: l10n.t('Server'), cell: ({ id }) => l10n.t('Server {0}', id) },
+            {
+              title: l10n.t('Server'),
+              cell: ({ id }) => (isLoneServer(rows) ? l10n.t('Server') : l10n.t('Server {0}', id)),
+            },
             { title: l10n.t('Host'), cell: ({ host }) => <span class="note">{host}</span> },
             { title: l10n.t('Status'), kind: 'wide', cell: (row) => <Status {...row} /> },
           ]}

@@ -3,16 +3,8 @@ import { messageOf } from '../../base/assert';
 import { describeStep } from '../../domain/capacity/rollout/steps';
 import { parseQuantity, SECONDS } from '../../domain/common/quantity';
 import { modelEnsemble } from '../../domain/health/monitoring/ensembleModel';
-import { planRebalance } from '../../domain/operations/balance/rebalancePlan';
-import { formatLoads } from '../../domain/operations/balance/rebalanceText';
-import type {
-  RolloutOutcome,
-  RolloutPreview,
-  RolloutProgress,
-} from '../../domain/operations/rollout/progress';
+import type { RolloutOutcome, RolloutPreview } from '../../domain/operations/rollout/progress';
 import type { EnsembleSampler } from '../../services/health/monitor/sampler';
-import { ClientReader } from '../../services/operations/balance/clientReader';
-import { readPlanInput } from '../../services/operations/balance/rebalance';
 import {
   commandDriver,
   listTouchedHosts,
@@ -35,8 +27,16 @@ import {
   resolveEnsemble,
   withClient,
 } from '../shared/ensemble';
-import { formatName, formatTable, printError, singleLine, write } from '../shared/output';
+import { isUsageFailure } from '../shared/failure';
+import { formatName, printError, write } from '../shared/output';
 import { askYesNo } from '../shared/prompt';
+import {
+  createProgressPrinter,
+  formatOutcome,
+  formatPreview,
+  formatRolloutJson,
+  offerRebalancing,
+} from './rolloutOutput';
 
 /** The options that `zkw restart` and `zkw apply` share. */
 export const ROLLOUT_OPTIONS = {
@@ -127,12 +127,8 @@ export async function runRolloutCommand(
       const options = { sampler, target, stepTimeoutMs, startsOver };
       const preview = await previewRollout(options, given);
       await given?.check?.(preview);
-      const printReport = (result?: RolloutOutcome) => {
-        const { verdict, explanation, remaining: steps, rows, state } = preview;
-        const servers = state.map((server, at) => ({ ...server, host: rows[at]?.host }));
-        const json = { ...job.json, verdict, explanation, steps, servers, result };
-        return write(`${JSON.stringify(json, null, 2)}\n`);
-      };
+      const printReport = (result?: RolloutOutcome) =>
+        write(formatRolloutJson(preview, job.json, result));
       if (!values.json) await write(formatPreview(preview, target));
       if (!target.goal && preview.rows.some(({ phase }) => phase === 'done'))
         printError(l10n.t('to restart those servers again, add --start-over'));
@@ -173,7 +169,8 @@ async function withServers<T>(
   try {
     return await withClient(ensemble, (client) => ((wasConnected = true), task(client, ensemble)));
   } catch (error) {
-    if (wasConnected || values['allow-recovery'] === undefined) throw error;
+    if (wasConnected || isUsageFailure(error) || values['allow-recovery'] === undefined)
+      throw error;
     const { connectString, reach } = ensemble;
     const client = createNodeClient({ connectString });
     await client.close();
@@ -261,18 +258,7 @@ async function act(options: RolloutOptions, driver: RolloutDriver, values: Rollo
   const interrupt = new AbortController();
   const abort = (): void => interrupt.abort();
   process.once('SIGINT', abort).once('SIGTERM', abort);
-  const shown = new Map<number, string | undefined>();
-  const onProgress = ({ rows, finished, remaining }: RolloutProgress): void => {
-    for (const { id, phase, text } of rows) {
-      if (phase === 'acting' && driver.isManual) continue;
-      const isActive = phase === 'acting' || phase === 'syncing';
-      const last = shown.get(id);
-      shown.set(id, isActive ? text : undefined);
-      if ((!isActive && last === undefined) || last === text) continue;
-      const count = isActive ? ` (${finished + 1}/${finished + remaining.length})` : '';
-      printError(l10n.t('server {0}: {1}', id, text) + count);
-    }
-  };
+  const onProgress = createProgressPrinter(driver);
   const askConsent: RolloutOptions['askConsent'] = async ({ consent = 'outage' }, risk) => {
     if (values[`allow-${consent}`]) return true;
     if (await askYesNo(l10n.t('{0} Go ahead?', risk))) return true;
@@ -287,42 +273,4 @@ async function act(options: RolloutOptions, driver: RolloutDriver, values: Rollo
   } finally {
     process.off('SIGINT', abort).off('SIGTERM', abort);
   }
-}
-
-function formatPreview(preview: RolloutPreview, { goal }: RolloutTarget): string {
-  const { remaining, rows, verdict, explanation } = preview;
-  const steps = remaining.map((step, at) => {
-    const { host = '', text = '' } = rows.find(({ id }) => id === step.id) ?? {};
-    const isFirst = remaining.findIndex(({ id }) => id === step.id) === at;
-    const what = describeStep(step, goal !== undefined);
-    return [`${at + 1}.`, what, formatName(host), isFirst ? text : ''];
-  });
-  const answer = {
-    safe: l10n.t('The first step is safe now.'),
-    consent: l10n.t('The first step needs your consent.'),
-    unsafe: l10n.t('It is not safe to start now.'),
-    unknown: l10n.t('It is unknown whether it is safe to start now.'),
-    done: l10n.t('No steps are left.'),
-  }[verdict];
-  const table = steps.length > 0 ? `${formatTable(steps)}\n` : '';
-  return `${table}${[answer, ...explanation].map(singleLine).join('\n')}\n`;
-}
-
-function formatOutcome({ ending, carriedOut, explanation }: RolloutOutcome): string {
-  const answer = {
-    done: l10n.t('Done. Steps taken: {0}.', carriedOut),
-    refused: l10n.t('Nothing was changed.'),
-    stopped: l10n.t('Stopped. Steps taken: {0}.', carriedOut),
-    canceled: l10n.t('Canceled. Steps taken: {0}.', carriedOut),
-  }[ending];
-  return `\n${[answer, ...explanation].map(singleLine).join('\n')}\n`;
-}
-
-/** Clients don't move back after a restart. */
-async function offerRebalancing(sampler: EnsembleSampler, { name }: Ensemble): Promise<void> {
-  const read = readPlanInput(new ClientReader(sampler), { included: [] });
-  const plan = await read.then(planRebalance, () => undefined);
-  if (plan?.isEven) return;
-  const loads = plan ? `${l10n.t('Connections')}: ${formatLoads(plan, 'before')}. ` : '';
-  printError(loads + l10n.t('To even out the clients, run: {0}', `zkw rebalance ${name}`));
 }

@@ -1,7 +1,7 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { emptyServer } from '../emptyServer';
 import { zkwInProcess } from '../zkwProcess';
 
@@ -30,7 +30,20 @@ it('shows a standalone server’s differences, and that its restart needs consen
   expect(stdout).toMatch(/heap: 2\d\d → 4096 MiB/);
   expect(stdout).toContain('tickTime stays 500');
   expect(stdout).toContain('The first step needs your consent.');
+  expect(stdout).not.toMatch(/server 0/i);
   expect(code).toBe(1);
+});
+
+it('leaves no copies of the files after a failed step, and names the server by its host', async () => {
+  const state = await mkdtemp(join(tmpdir(), 'zkw-state-'));
+  vi.stubEnv('XDG_STATE_HOME', state);
+  onTestFinished(() => (vi.unstubAllEnvs(), rm(state, { recursive: true })));
+  const flags = ['--apply', '--allow-outage', '--run', 'false {id} {files}'];
+  const { stdout, stderr } = await preview(ALONE, '', '', ...flags);
+  expect(stdout).toContain('Stopped.');
+  const kept = await readdir(join(state, 'zkw', 'apply'), { recursive: true });
+  expect.soft(kept).toEqual([expect.stringMatching(/\.json$/)]);
+  expect(stdout + stderr).not.toMatch(/server 0/i);
 });
 
 it('refuses quorum TLS that nothing confirms, until the user vouches for it', async () => {

@@ -52,3 +52,7 @@ export type NextStep =
   | { readonly kind: 'step'; readonly step: RolloutStep }
   | { readonly kind: 'wait'; readonly id: number; readonly reason: string }
   | { readonly kind: 'blocked'; readonly reason: string };
+
+/** Checks for a standalone server. It has no ID, so a rollout gives it 0, which text never shows. */
+export const isLoneServer = (servers: readonly { readonly id: number }[]): boolean =>
+  servers.length === 1 && servers[0]?.id === 0;

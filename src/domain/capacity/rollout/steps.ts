@@ -2,7 +2,13 @@ import * as l10n from '@vscode/l10n';
 import { canJoin, holdQuorum, isOwnVoter, isServerUp } from './election';
 import { nextStep } from './nextStep';
 import { voterIds, votesIn } from './stages';
-import type { RolloutGoal, RolloutServer, RolloutState, RolloutStep } from './state';
+import {
+  isLoneServer,
+  type RolloutGoal,
+  type RolloutServer,
+  type RolloutState,
+  type RolloutStep,
+} from './state';
 
 /**
  * Returns the remaining steps if nothing fails and the highest ID wins each election. The list
@@ -73,6 +79,8 @@ export function describeStep(step: RolloutStep, showVoters = false): string {
       ? l10n.t('Make server {0} a voter with reconfig', id)
       : l10n.t('Make server {0} an observer with reconfig', id);
   }
+  if (isLoneServer(step.list))
+    return step.action === 'start' ? l10n.t('Start the server') : l10n.t('Restart the server');
   const text =
     step.action === 'start' ? l10n.t('Start server {0}', id) : l10n.t('Restart server {0}', id);
   return showVoters ? l10n.t('{0} (voters: {1})', text, voterIds(step.list).join(', ')) : text;

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { isLoneServer } from '../../capacity/rollout/state';
 import { displayName } from '../../znodes/displayName';
 import type { SettingChange } from './settings';
 
@@ -19,9 +20,11 @@ const SIGNS = { add: '+', remove: '-', update: '~' } as const;
 export const describeDifferences = (differences: readonly ServerDifference[]): string[] =>
   differences.flatMap(({ id, host, isVoter, change, settings, unknown }) => [
     `${SIGNS[change]} ${
-      isVoter
-        ? l10n.t('server {0} ({1})', id, displayName(host))
-        : l10n.t('observer {0} ({1})', id, displayName(host))
+      isLoneServer(differences)
+        ? displayName(host)
+        : isVoter
+          ? l10n.t('server {0} ({1})', id, displayName(host))
+          : l10n.t('observer {0} ({1})', id, displayName(host))
     }`,
     ...settings.map((setting) => `    ${describeSetting(setting)}`),
     ...(unknown.length > 0

@@ -134,7 +134,7 @@ export function refuseUnconfirmed(unknown: readonly string[]): string[] {
 
 /** Refuses a `zoo.cfg` that would move a running server's data or client ports. */
 export function findUnsafeChanges(
-  id: number,
+  label: number | string,
   zooCfg: string,
   line: ServerLine | undefined,
   { conf }: ReportedSettings,
@@ -154,7 +154,7 @@ export function findUnsafeChanges(
     if (end === undefined || isSameFolder(end, to)) return [];
     return l10n.t(
       'Server {0} runs with {1}={2}, but its zoo.cfg would have {3}. One rolling pass can’t move data folders or client ports. Use the server’s own file.',
-      id,
+      label,
       key,
       now ?? '',
       to,

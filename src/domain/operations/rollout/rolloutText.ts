@@ -1,7 +1,17 @@
 import * as l10n from '@vscode/l10n';
-import type { RolloutServer, RolloutState, RolloutStep } from '../../capacity/rollout/state';
+import {
+  isLoneServer,
+  type RolloutServer,
+  type RolloutState,
+  type RolloutStep,
+} from '../../capacity/rollout/state';
 import { groupBy } from '../../common/groupBy';
+import { displayName } from '../../znodes/displayName';
 import type { RolloutRow } from './progress';
+
+/** Returns what follows "server" in a sentence: its ID, or the host of a standalone server. */
+export const labelServer = (id: number, rows: readonly RolloutRow[]): string =>
+  isLoneServer(rows) ? displayName(rows[0]?.host ?? '') : `${id}`;
 
 export function describeStatus(status: RolloutServer['status']): string {
   return {
@@ -36,10 +46,11 @@ export function describePhase(
 }
 
 /** Describes the quorum, each server's status, and the lists if they differ. */
-export function describeEnsembleState(state: RolloutState): string[] {
+export function describeEnsembleState(state: RolloutState, rows: readonly RolloutRow[]): string[] {
   const statuses = state.map(({ id, status }) =>
-    l10n.t('Server {0}: {1}.', id, describeStatus(status)),
+    l10n.t('Server {0}: {1}.', labelServer(id, rows), describeStatus(status)),
   );
+  if (isLoneServer(state)) return statuses;
   const lists = groupBy(
     state.filter(({ list }) => list),
     ({ list = [] }) =>
@@ -57,8 +68,11 @@ export function describeEnsembleState(state: RolloutState): string[] {
 }
 
 /** Explains the risk of a step that needs consent. */
-export const describeRisk = ({ id, consent }: RolloutStep): string =>
-  consent === 'recovery'
+export function describeRisk(step: RolloutStep): string {
+  const { id, consent } = step;
+  if ('list' in step && isLoneServer(step.list))
+    return l10n.t('A standalone server serves no clients until it is back.');
+  return consent === 'recovery'
     ? l10n.t(
         'The ensemble has no quorum while its member lists differ. Restarting server {0} should restore it.',
         id,
@@ -67,6 +81,7 @@ export const describeRisk = ({ id, consent }: RolloutStep): string =>
         'The ensemble has no quorum without server {0}, so it serves no clients until that server is back.',
         id,
       );
+}
 
 /** Says how to continue or go back after a rollout has stopped. */
 export const describeNextSteps = (hasPlan: boolean): string =>

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
-import { mkdir, readFile, rm } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { DAY_MS } from '../../../domain/common/time';
 import { writeFileAtomically } from '../../znodes/subtree/privateFile';
 
 /** Returns a short SHA-256 digest in hexadecimal. */
@@ -32,10 +33,19 @@ export class ApplyStore {
     return folder;
   }
 
-  /** Removes a record and its files. */
+  /** Removes a key's files, and any that an interrupted rollout left more than a day ago. */
+  async removeFiles(key: string): Promise<void> {
+    for (const name of await readdir(this.folder).catch(() => [])) {
+      const path = join(this.folder, name);
+      const found = await stat(path).catch(() => undefined);
+      const isOld = found?.isDirectory() === true && Date.now() - found.mtimeMs > DAY_MS;
+      if (isOld || path === this.pathOf(key)) await rm(path, { recursive: true, force: true });
+    }
+  }
+
+  /** Removes a record. */
   async remove(key: string): Promise<void> {
     await rm(`${this.pathOf(key)}.json`, { force: true });
-    await rm(this.pathOf(key), { recursive: true, force: true });
   }
 
   private pathOf(key: string): string {

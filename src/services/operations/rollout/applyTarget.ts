@@ -41,6 +41,8 @@ import {
 /** One server of the plan. */
 export interface WantedServer {
   readonly id: number;
+  /** Names it in messages: its ID, or the address of a standalone server. */
+  readonly label: number | string;
   /** Undefined for a standalone server. */
   readonly line: ServerLine | undefined;
   readonly own: OwnFiles;
@@ -163,6 +165,10 @@ export class ApplyTarget implements RolloutTarget {
     return store.saveFiles(rolloutKey, step.id, files);
   }
 
+  removeFiles(): Promise<void> {
+    return this.parts.store.removeFiles(this.parts.rolloutKey);
+  }
+
   async reconfig({ id, list }: { id: number; list: Seats }, signal: AbortSignal): Promise<void> {
     const { writer, store, rolloutKey, running } = this.parts;
     if (!writer) throw new UserError(l10n.t('this connection is read-only'));
@@ -187,6 +193,7 @@ export class ApplyTarget implements RolloutTarget {
         );
       else await store.save(this.recordKey(server), { settings: this.settingsOf(server) });
     }
+    await this.removeFiles();
     if (problems.length === 0) await store.remove(rolloutKey);
     return problems;
   }

@@ -4,6 +4,8 @@ import type { PendingAction } from '../../../domain/operations/rollout/liveState
 
 export interface ActionWatch {
   readonly pending: PendingAction;
+  /** See `labelServer`. */
+  readonly label: string;
   readonly isManual: boolean;
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
@@ -24,7 +26,7 @@ const DOUBT_MS = 10_000;
  * @throws UserError if it fails or takes too long, or something else goes wrong meanwhile
  */
 export async function carryOut(watch: ActionWatch): Promise<number> {
-  const { pending, isManual, timeoutMs } = watch;
+  const { pending, label, isManual, timeoutMs } = watch;
   const withdrawal = l10n.t('This step is no longer known to be safe. Don’t take it.');
   const over = new AbortController();
   const result: { error?: Error; isOver?: boolean } = {};
@@ -50,15 +52,15 @@ export async function carryOut(watch: ActionWatch): Promise<number> {
         if (hasHappened) return deadline;
       }
       if (Date.now() > deadline) {
-        const [{ id }, seconds] = [pending.step, Math.round(timeoutMs / 1000)];
+        const seconds = Math.round(timeoutMs / 1000);
         throw new UserError(
           pending.isCarriedOut && !pending.wasDown && pending.step.action === 'restart'
             ? l10n.t(
                 'The command succeeded, but server {0} did not restart within {1} s.',
-                id,
+                label,
                 seconds,
               )
-            : l10n.t('Server {0} did not finish its step within {1} s.', id, seconds),
+            : l10n.t('Server {0} did not finish its step within {1} s.', label, seconds),
         );
       }
     }

@@ -9,8 +9,12 @@ import type { RolloutDriver } from './driver';
 const TIMEOUT_MS = 15_000;
 
 /** Returns the likeliest cause in a server's log, or why the log can't be read. */
-export async function explainLog(driver: RolloutDriver, id: number): Promise<string[]> {
-  if (!driver.readLog) return [l10n.t('Read the log of server {0}.', id)];
+export async function explainLog(
+  driver: RolloutDriver,
+  id: number,
+  label: string,
+): Promise<string[]> {
+  if (!driver.readLog) return [l10n.t('Read the log of server {0}.', label)];
   try {
     const signal = AbortSignal.timeout(TIMEOUT_MS);
     const text = await abortable(driver.readLog(id, signal), signal);
@@ -19,9 +23,9 @@ export async function explainLog(driver: RolloutDriver, id: number): Promise<str
       .filter(({ severity }) => severity !== 'info')
       .slice(0, 1)
       .map(({ title, cause = '' }) =>
-        l10n.t('Log of server {0}: {1}. {2}', id, title, cause).trim(),
+        l10n.t('Log of server {0}: {1}. {2}', label, title, cause).trim(),
       );
   } catch (error) {
-    return [l10n.t('The log of server {0} could not be read: {1}', id, messageOf(error))];
+    return [l10n.t('The log of server {0} could not be read: {1}', label, messageOf(error))];
   }
 }

@@ -34,6 +34,8 @@ export interface RolloutTarget {
   isStale?(server: LiveServer): Promise<boolean | undefined>;
   /** Writes the server's files for a step, and returns their folder. */
   writeFiles?(step: RolloutStep): Promise<string | undefined>;
+  /** Removes what `writeFiles` wrote, when the rollout stops early. */
+  removeFiles?(): Promise<void>;
   /** Commits `step.list`, with a version check. */
   reconfig?(step: Extract<RolloutStep, { action: 'reconfig' }>, signal: AbortSignal): Promise<void>;
   /** Returns what still differs after the last step, in localized sentences. */

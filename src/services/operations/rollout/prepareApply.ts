@@ -114,19 +114,20 @@ export async function prepareApply(options: PrepareOptions): Promise<PreparedApp
       : chooseMembers(facts, live, collectLines(folder.entries), options.hosts ?? []);
   const all: WantedServer[] = [];
   for (const [id, line] of new Map([...live, ...members])) {
+    const label = line ? id : sampler.reach.connectString;
     const own = folder.filesOf(id) ?? (id === 0 ? folder.filesOf(1) : undefined);
     if (!own) {
       return refuse(
         l10n.t(
           '{0} has no zoo.cfg for server {1}. Copy it there from a server.',
           options.folder,
-          id,
+          label,
         ),
       );
     }
     const wrong = refuseFile(own.zooCfg, own.isShared && id !== 0, running.version);
     if (wrong !== undefined) return refuse(wrong);
-    all.push({ id, line, own, reported: reported.get(id) });
+    all.push({ id, label, line, own, reported: reported.get(id) });
   }
   if (refusals.length > 0) return { ...refuse(...refusals), unnamed };
 
@@ -204,7 +205,7 @@ async function checkServer(
   facts: PlanFacts,
   isLocal: boolean,
 ) {
-  const { id, line, own, reported } = server;
+  const { label, line, own, reported } = server;
   const { files, notes } = target.filesOf(server);
   const changes = await target.compare(server, reported);
   const [before, after] = [own.javaEnv, files.get('java.env')].map((text = '') =>
@@ -214,7 +215,7 @@ async function checkServer(
     ({ name }) => name === 'jute.maxbuffer',
   );
   const refusals = [
-    ...(reported ? findUnsafeChanges(id, files.get('zoo.cfg') ?? '', line, reported) : []),
+    ...(reported ? findUnsafeChanges(label, files.get('zoo.cfg') ?? '', line, reported) : []),
     ...refuseChanges([...changes.settings, ...buffer]),
   ];
   const unseen = changes.settings.filter(({ name }) => reported && !isReported(name, reported));

@@ -1,4 +1,4 @@
-import { writeFile } from 'node:fs/promises';
+import { realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
@@ -26,6 +26,7 @@ import {
 import { refuseShape } from '../../../domain/operations/apply/refusals';
 import { keepTickTime } from '../../../domain/operations/apply/serverFiles';
 import { runKubectlIn } from '../../../zk/transport/kubernetes';
+import { writeFileAtomically } from '../../znodes/subtree/privateFile';
 import { digestText } from './applyStore';
 import { readConfigText } from './configFolder';
 import { type ApplyStage, KubectlDriver } from './kubectlDriver';
@@ -98,7 +99,8 @@ export async function preparePodApply(
         l10n.t('{0} has changed since the preview. Review it, then apply the plan again.', path),
       );
     }
-    await writeFile(path, input);
+    // `render` has checked that a link stays inside the folder.
+    await writeFileAtomically(await realpath(path), input, (await stat(path)).mode & 0o777);
     expected = input;
     await runKubectlIn(group, APPLY, { input, signal });
   };

@@ -17,6 +17,7 @@ import {
   describeRisk,
   describeStatus,
   describeNextSteps,
+  labelServer,
 } from '../../../domain/operations/rollout/rolloutText';
 import { carryOut } from './carryOut';
 import type { RolloutDriver } from './driver';
@@ -109,7 +110,10 @@ class Rollout extends RolloutWatch {
       const tries = this.taken.filter((other) => isSameStep(decision, other)).length;
       if (tries >= (status === 'leading' && !isStale ? MAX_HANDOVERS : 1)) {
         throw new UserError(
-          l10n.t('Server {0} is back, but not with the planned settings and members.', step.id),
+          l10n.t(
+            'Server {0} is back, but not with the planned settings and members.',
+            labelServer(step.id, this.progress.rows),
+          ),
         );
       }
       await this.perform(step, driver);
@@ -144,6 +148,7 @@ class Rollout extends RolloutWatch {
     };
     this.deadline = await carryOut({
       pending,
+      label: labelServer(step.id, this.progress.rows),
       isManual: driver.isManual === true && step.action !== 'reconfig',
       timeoutMs: this.timeoutMs,
       signal: this.signal,
@@ -185,9 +190,11 @@ class Rollout extends RolloutWatch {
     const explanation = signal.aborted ? [] : [messageOf(error)];
     if (tracker.child !== undefined)
       explanation.push(l10n.t('The command is still running, in process {0}.', tracker.child));
-    await (isOwner && this.deadline > 0 ? this.save(false) : this.records.remove()).catch(
-      (cause: unknown) => explanation.push(messageOf(cause)),
-    );
+    // Every step gets new files, but a command or a person may still be using the last ones.
+    const isActing = tracker.child !== undefined || (signal.aborted && !!tracker.pending);
+    const note = (cause: unknown) => explanation.push(messageOf(cause));
+    if (isOwner && !isActing) await this.options.target.removeFiles?.().catch(note);
+    await (isOwner && this.deadline > 0 ? this.save(false) : this.records.remove()).catch(note);
     const ending = signal.aborted ? 'canceled' : taken.length > 0 ? 'stopped' : 'refused';
     if (taken.length === 0) return { ...this.progress, carriedOut, ending, explanation };
     const failed = signal.aborted || !this.current ? [] : listFailed(this.current, tracker.state);
@@ -198,8 +205,10 @@ class Rollout extends RolloutWatch {
         : row;
     });
     explanation.push(
-      ...describeEnsembleState(tracker.state),
-      ...(await Promise.all(failed.map(({ id }) => explainLog(driver, id)))).flat(),
+      ...describeEnsembleState(tracker.state, rows),
+      ...(
+        await Promise.all(failed.map(({ id }) => explainLog(driver, id, labelServer(id, rows))))
+      ).flat(),
       describeNextSteps(this.options.target.goal !== undefined),
     );
     return { ...this.progress, carriedOut, rows, ending, explanation };

@@ -7,7 +7,11 @@ import { listSteps } from '../../../domain/capacity/rollout/steps';
 import type { RolloutDecision } from '../../../domain/operations/rollout/decide';
 import { findDisturbance, type StepStart } from '../../../domain/operations/rollout/disturbance';
 import type { RolloutPreview, RolloutProgress } from '../../../domain/operations/rollout/progress';
-import { describeRisk, describePhase } from '../../../domain/operations/rollout/rolloutText';
+import {
+  describeRisk,
+  describePhase,
+  labelServer,
+} from '../../../domain/operations/rollout/rolloutText';
 import type { RolloutDriver } from './driver';
 import type { RolloutOptions } from './options';
 import { isProcessAlive, type RolloutRecord, RolloutRecords } from './record';
@@ -61,7 +65,10 @@ export class RolloutWatch {
       risky ? describeRisk(risky) : [],
       mixedListsWarning(from, goal) ?? [],
       restarted.length > 0
-        ? l10n.t('Servers that an unfinished rollout has restarted: {0}.', restarted.join(', '))
+        ? l10n.t(
+            'Servers that an unfinished rollout has restarted: {0}.',
+            restarted.map((id) => labelServer(id, this.progress.rows)).join(', '),
+          )
         : [],
     ].flat();
     const judged = decision.kind !== 'step' ? decision.kind : step?.consent ? 'consent' : 'safe';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
-import type { RolloutStep } from '../../../domain/capacity/rollout/state';
+import { isLoneServer, type RolloutStep } from '../../../domain/capacity/rollout/state';
 import { describeStep } from '../../../domain/capacity/rollout/steps';
 import type { ServerDifference } from '../../../domain/operations/apply/differences';
 import type { RolloutPreview, RolloutRow } from '../../../domain/operations/rollout/progress';
@@ -96,7 +96,7 @@ export async function askServers(
     title,
     placeholder: l10n.t('Which servers should be restarted?'),
     items: rows.map(({ id, host, text }) => ({
-      label: l10n.t('Server {0}', id),
+      label: isLoneServer(rows) ? l10n.t('Server') : l10n.t('Server {0}', id),
       description: `${displayName(host)} · ${text}`,
       value: id,
     })),

@@ -30,7 +30,7 @@ export interface ConfirmedRollout {
   readonly pods: PodGroup | undefined;
   /** Previews and confirms the remaining steps. */
   readonly resume: () => Promise<void>;
-  /** Runs after the last step. */
+  /** Updates the connection after the last step. */
   readonly afterwards: (() => Promise<void>) | undefined;
   /** Throws if the connection has become read-only. */
   readonly checkWritable: () => void;
@@ -88,12 +88,16 @@ export class RolloutRun implements ShownRollout {
         },
         guarded,
       );
+      const explanation = [...outcome.explanation];
       if (outcome.ending === 'done') {
         // Health needs a sample from after the last step. The first call may return one in flight.
         for (let count = 0; count < 2; count++) await options.sampler.sampleNow().catch(() => {});
-        await afterwards?.();
+        await afterwards?.().catch((error: unknown) => {
+          log.error('rollout', error);
+          explanation.push(l10n.t('The connection could not be updated: {0}', messageOf(error)));
+        });
       }
-      this.publish(outcome);
+      this.publish({ ...outcome, explanation });
     } catch (error) {
       log.error('rollout', error);
       this.publish({ ...this.progress, ending: 'stopped', explanation: [messageOf(error)] });
@@ -121,7 +125,10 @@ export class RolloutRun implements ShownRollout {
       title: l10n.t('{0}: {1}', this.job.name, this.describeState()),
       explanation:
         ending === 'done'
-          ? [l10n.t('Clients don’t move back to a restarted server by themselves.')]
+          ? [
+              ...(explanation ?? []),
+              l10n.t('Clients don’t move back to a restarted server by themselves.'),
+            ]
           : (explanation ?? [count]),
       fraction: finished / (total || 1),
       rows: rows.map((row) => {

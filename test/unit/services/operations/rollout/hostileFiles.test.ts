@@ -1,4 +1,13 @@
-import { appendFile, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import {
+  appendFile,
+  link,
+  mkdir,
+  mkdtemp,
+  readFile,
+  rm,
+  symlink,
+  writeFile,
+} from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
@@ -59,7 +68,12 @@ it('applies no kubernetes.yml that someone has changed since the preview', async
       sampler: { servers: [] } as unknown as EnsembleSampler,
     },
   );
+  // A second name for the old file shows whether it is overwritten in place.
+  const before = await readFile(path, 'utf8');
+  await link(path, join(root, 'old.yml'));
   await target?.verify?.([]);
+  expect(await readFile(path, 'utf8')).not.toBe(before);
+  expect(await readFile(join(root, 'old.yml'), 'utf8')).toBe(before);
   await target?.verify?.([]);
   expect(applied).toHaveLength(2);
 

@@ -1,0 +1,87 @@
+import * as l10n from '@vscode/l10n';
+import { describeStep } from '../../domain/capacity/rollout/steps';
+import { planRebalance } from '../../domain/operations/balance/rebalancePlan';
+import { formatLoads } from '../../domain/operations/balance/rebalanceText';
+import type {
+  RolloutOutcome,
+  RolloutPreview,
+  RolloutProgress,
+} from '../../domain/operations/rollout/progress';
+import { labelServer } from '../../domain/operations/rollout/rolloutText';
+import type { EnsembleSampler } from '../../services/health/monitor/sampler';
+import { ClientReader } from '../../services/operations/balance/clientReader';
+import { readPlanInput } from '../../services/operations/balance/rebalance';
+import type { RolloutDriver } from '../../services/operations/rollout/driver';
+import type { RolloutTarget } from '../../services/operations/rollout/options';
+import type { Ensemble } from '../shared/ensemble';
+import { formatName, formatTable, printError, singleLine } from '../shared/output';
+
+/** Returns a listener that prints a line to stderr whenever an active server's status changes. */
+export function createProgressPrinter(driver: RolloutDriver): (progress: RolloutProgress) => void {
+  const shown = new Map<number, string | undefined>();
+  return ({ rows, finished, remaining }: RolloutProgress): void => {
+    for (const { id, phase, text } of rows) {
+      if (phase === 'acting' && driver.isManual) continue;
+      const isActive = phase === 'acting' || phase === 'syncing';
+      const last = shown.get(id);
+      shown.set(id, isActive ? text : undefined);
+      if ((!isActive && last === undefined) || last === text) continue;
+      const count = isActive ? ` (${finished + 1}/${finished + remaining.length})` : '';
+      printError(l10n.t('server {0}: {1}', labelServer(id, rows), text) + count);
+    }
+  };
+}
+
+/** Formats the output of `--json`, starting with the command's own properties. */
+export function formatRolloutJson(
+  preview: RolloutPreview,
+  own?: object,
+  result?: RolloutOutcome,
+): string {
+  const { verdict, explanation, remaining: steps, rows, state } = preview;
+  const servers = state.map((server, at) => ({ ...server, host: rows[at]?.host }));
+  return `${JSON.stringify({ ...own, verdict, explanation, steps, servers, result }, null, 2)}\n`;
+}
+
+/** Formats the steps as a table, followed by the verdict on the first. */
+export function formatPreview(preview: RolloutPreview, { goal }: RolloutTarget): string {
+  const { remaining, rows, verdict, explanation } = preview;
+  const steps = remaining.map((step, at) => {
+    const { host = '', text = '' } = rows.find(({ id }) => id === step.id) ?? {};
+    const isFirst = remaining.findIndex(({ id }) => id === step.id) === at;
+    const what = describeStep(step, goal !== undefined);
+    return [`${at + 1}.`, what, formatName(host), isFirst ? text : ''];
+  });
+  const answer = {
+    safe: l10n.t('The first step is safe now.'),
+    consent: l10n.t('The first step needs your consent.'),
+    unsafe: l10n.t('It is not safe to start now.'),
+    unknown: l10n.t('It is unknown whether it is safe to start now.'),
+    done: l10n.t('No steps are left.'),
+  }[verdict];
+  const table = steps.length > 0 ? `${formatTable(steps)}\n` : '';
+  return `${table}${[answer, ...explanation].map(singleLine).join('\n')}\n`;
+}
+
+/** Formats how a rollout ended, and why. */
+export function formatOutcome({ ending, carriedOut, explanation }: RolloutOutcome): string {
+  const answer = {
+    done: l10n.t('Done. Steps taken: {0}.', carriedOut),
+    refused: l10n.t('Nothing was changed.'),
+    stopped: l10n.t('Stopped. Steps taken: {0}.', carriedOut),
+    canceled: l10n.t('Canceled. Steps taken: {0}.', carriedOut),
+  }[ending];
+  return `\n${[answer, ...explanation].map(singleLine).join('\n')}\n`;
+}
+
+/** Suggests `zkw rebalance` if it would help, since clients don't move back after a restart. */
+export async function offerRebalancing(
+  sampler: EnsembleSampler,
+  { name }: Ensemble,
+): Promise<void> {
+  const read = readPlanInput(new ClientReader(sampler), { included: [] });
+  const plan = await read.then(planRebalance, () => undefined);
+  if (plan?.isEven) return;
+  const loads = plan ? `${l10n.t('Connections')}: ${formatLoads(plan, 'before')}. ` : '';
+  printError(loads + l10n.t('To even out the clients, run: {0}', `zkw rebalance ${name}`));
+}

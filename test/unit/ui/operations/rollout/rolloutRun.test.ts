@@ -1,0 +1,37 @@
+import { afterAll, expect, it, vi } from 'vitest';
+import { silentLogger } from '../../../../../src/base/logger';
+import { RolloutRun } from '../../../../../src/ui/operations/rollout/rolloutRun';
+import { ScriptedUser } from '../../../../fakes/scriptedUser';
+
+// Test files share a module cache, which must not keep the stand-ins.
+vi.hoisted(() => vi.resetModules());
+afterAll(() => void vi.resetModules());
+
+vi.mock('vscode', () => ({
+  StatusBarAlignment: {},
+  window: { createStatusBarItem: () => ({ show() {}, dispose() {} }), tabGroups: { all: [] } },
+}));
+vi.mock('../../../../../src/services/operations/rollout/rollout', () => ({
+  runRollout: () =>
+    Promise.resolve({ ending: 'done', rows: [], remaining: [], finished: 1, explanation: [] }),
+}));
+
+it('shows a complete rollout as done, although the connection can’t be updated', async () => {
+  const run = new RolloutRun(
+    { ui: new ScriptedUser(), log: silentLogger, rollouts: new Map() as never },
+    {
+      connectionId: 'local',
+      name: 'Local',
+      isPlan: true,
+      isResizing: false,
+      preview: { rows: [], remaining: [], finished: 0 },
+      pods: undefined,
+      resume: () => Promise.resolve(),
+      afterwards: () => Promise.reject(new Error('disk full')),
+      checkWritable() {},
+    },
+  );
+  await run.start({ sampler: { sampleNow: () => Promise.resolve() } } as never, undefined);
+  expect(run.view).toMatchObject({ ending: 'done', title: 'Local: the plan is applied' });
+  expect(run.view.explanation[0]).toContain('disk full');
+});
