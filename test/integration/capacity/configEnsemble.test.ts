@@ -207,8 +207,9 @@ describe('an ensemble started from generated files', () => {
     await writeFile(cfg, own.replace('/quorum.pem', '/server.pem'));
     await third.start('listening');
     // The third server rarely gets the TLS alert before the connection closes, so ask its peers.
+    // They log the protocol of a failed handshake as NONE.
     const hasRefused = async (id: number): Promise<boolean> =>
-      (await readFile(join(root, `host${id}/server.log`), 'utf8')).includes('NONE - SSL_NULL');
+      (await readFile(join(root, `host${id}/server.log`), 'utf8')).includes(' - NONE - ');
     const isDecided = async (): Promise<boolean> =>
       (await third.mode()) !== undefined || ((await hasRefused(1)) && hasRefused(2));
     await expect.poll(isDecided, { timeout: 30_000 }).toBe(true);
