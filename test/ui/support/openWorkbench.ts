@@ -11,6 +11,19 @@ import { registerRowByPath } from './pane';
 import { THEMES, type ThemeName } from './themes';
 import { Workbench } from './workbench';
 
+/**
+ * Works around a race in VS Code 1.100 to 1.139. A tree view notices that it lost the focus only on
+ * a timer, and a refresh that ends before then takes the focus back (`doRefresh` in `treeView.ts`).
+ * That closes the menu or prompt that has just opened. On a busy machine, the gap exceeds 100 ms.
+ */
+const KEEP_FOCUS_IN_OVERLAYS = `addEventListener('focusout', ({ target: list, relatedTarget }) => {
+  if (!list.matches?.('.customview-tree .monaco-list')) return;
+  if (!relatedTarget?.closest('.context-view, .quick-input-widget, .monaco-dialog-box')) return;
+  list.focus = () => {};
+  // The second timer runs after VS Code's.
+  setTimeout(() => setTimeout(() => delete list.focus));
+}, true)`;
+
 const PROJECT = fileURLToPath(new URL('../../../', import.meta.url));
 
 export interface OpenOptions {
@@ -74,6 +87,7 @@ export async function openWorkbench(options: OpenOptions = {}): Promise<Workbenc
     cleanups.push(closeWindow);
     // On a busy machine the extension host can start 20 s after the extension's icon appears.
     page.setDefaultTimeout(30_000);
+    await page.addInitScript(KEEP_FOCUS_IN_OVERLAYS);
     const language = JSON.stringify(options.language);
     if (language) await page.addInitScript(`globalThis._VSCODE_NLS_LANGUAGE = ${language}`);
     const workbench = new Workbench({
