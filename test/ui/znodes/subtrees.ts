@@ -229,7 +229,19 @@ export const subtrees = (scene: () => Scene) =>
       await workbench.modal.getByRole('button', { name: 'Write' }).click();
       await expect.poll(() => value('/app/cache').catch(() => '')).toBe('hosts=zk1,zk2\n');
       await expect.poll(() => value('/app/db')).toBe('changed');
+      await changes.row('/app/cache').waitFor({ state: 'detached' });
+      // A comparison that ends after it was closed must not bring the panel back.
+      const { server } = scene();
+      await clearNotifications();
+      server.freeze();
+      onTestFinished(() => server.resume());
+      await changes.titleAction('Compare Again');
       await closeComparison();
+      const progress = await workbench.notifications.find('Import app.znodes.yaml');
+      server.resume();
+      await progress.waitFor({ state: 'detached' });
+      await tree.settled();
+      expect(await changes.root.isVisible()).toBe(false);
     });
 
     it('asks before exporting password hashes', async () => {

@@ -66,35 +66,18 @@ export class ChangesView extends DisposableOwner implements vscode.TreeDataProvi
   /** Runs a comparison and shows its differences. */
   async show(comparison: Comparison): Promise<void> {
     const differences = await withProgressNotification(comparison.title, comparison.compare);
-    const nodes = differences.map((difference): DifferenceNode => {
-      return { kind: 'difference', path: difference.path, difference };
-    });
-    const previous = { differences: this.differences, checked: this.checked };
-    const isRepeated = comparison === this.comparison;
-    this.checked = chooseChecked(
-      differences,
-      comparison.checked,
-      isRepeated ? previous : undefined,
-    );
-    this.comparison = comparison;
-    this.comparedAt = new Map(
-      this.services.sessions.all().map(({ id, client }) => [id, client.lastZxid]),
-    );
-    this.groups = new Map(
-      GROUPS.map((group) => [group, nodes.filter((node) => groupOf(node.difference) === group)]),
-    );
-    this.documents.reset(comparison, differences);
-    this.view.description = describeDirection(comparison);
-    this.showMessage(
-      nodes.length === 0 ? l10n.t('No differences. Ephemeral znodes are not compared.') : '',
-    );
-    this.changed.fire();
+    this.update(comparison, differences);
     await this.setContext();
     await vscode.commands.executeCommand(`${Views.changes}.focus`);
   }
 
+  /** Repeats the comparison without taking the focus. */
   async refresh(): Promise<void> {
-    if (this.comparison) await this.show(this.comparison);
+    const { comparison } = this;
+    if (!comparison) return;
+    const differences = await withProgressNotification(comparison.title, comparison.compare);
+    // The user may have closed or replaced the comparison in the meantime.
+    if (this.comparison === comparison) this.update(comparison, differences);
   }
 
   /** Compares in the opposite direction, with nothing checked. */
@@ -158,6 +141,32 @@ export class ChangesView extends DisposableOwner implements vscode.TreeDataProvi
 
   private get differences(): Difference[] {
     return [...this.groups.values()].flat().map(({ difference }) => difference);
+  }
+
+  private update(comparison: Comparison, differences: readonly Difference[]): void {
+    const nodes = differences.map((difference): DifferenceNode => {
+      return { kind: 'difference', path: difference.path, difference };
+    });
+    const previous = { differences: this.differences, checked: this.checked };
+    const isRepeated = comparison === this.comparison;
+    this.checked = chooseChecked(
+      differences,
+      comparison.checked,
+      isRepeated ? previous : undefined,
+    );
+    this.comparison = comparison;
+    this.comparedAt = new Map(
+      this.services.sessions.all().map(({ id, client }) => [id, client.lastZxid]),
+    );
+    this.groups = new Map(
+      GROUPS.map((group) => [group, nodes.filter((node) => groupOf(node.difference) === group)]),
+    );
+    this.documents.reset(comparison, differences);
+    this.view.description = describeDirection(comparison);
+    this.showMessage(
+      nodes.length === 0 ? l10n.t('No differences. Ephemeral znodes are not compared.') : '',
+    );
+    this.changed.fire();
   }
 
   /** The header truncates long names, so the message, which wraps, repeats the direction in full. */
