@@ -1,7 +1,8 @@
-import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { FrameLocator, Locator, Page } from 'playwright-core';
 import { vi } from 'vitest';
+import { writeFileAtomically } from '../../../src/services/znodes/subtree/privateFile';
 import { OUTPUT } from '../../tools/vscode/server.mjs';
 import { PAINTED } from '../../tools/vscode/window.mjs';
 import { chooseInPalette, runCommand } from './commands';
@@ -23,6 +24,10 @@ export interface WorkbenchParts {
   readonly container: string | undefined;
   readonly close: () => Promise<void>;
 }
+
+/** VS Code may read the file at any time. If it found it empty, it would ask for a reload. */
+const writeSettings = (path: string, settings: object): Promise<void> =>
+  writeFileAtomically(path, JSON.stringify(settings, null, 2));
 
 /** Page object for a VS Code window that runs the extension. */
 export class Workbench {
@@ -183,7 +188,7 @@ export class Workbench {
     const text = await readFile(path, 'utf8').catch(() => '{}');
     const settings = { ...(JSON.parse(text) as object), ...values };
     await mkdir(join(this.workspace, '.vscode'), { recursive: true });
-    await writeFile(path, JSON.stringify(settings, null, 2));
+    await writeSettings(path, settings);
   }
 
   /** Reads the user's settings.json. */
@@ -200,7 +205,7 @@ export class Workbench {
     const marker = `\u2060${'\u200b'.repeat(++this.settingsVersion)}\u2060`;
     const title = { 'window.title': `\${activeEditorShort}\${separator}\${rootName}${marker}` };
     const settings = { ...(JSON.parse(await this.userSettings()) as object), ...values, ...title };
-    await writeFile(this.userSettingsFile, JSON.stringify(settings, null, 2));
+    await writeSettings(this.userSettingsFile, settings);
     // In a browser, VS Code doesn't watch this file, but rereads it when it saves a setting itself.
     await this.run('Toggle Multi-Cursor Modifier');
     await vi.waitUntil(async () => (await this.page.title()).includes(marker), 30_000);
