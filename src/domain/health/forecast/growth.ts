@@ -58,7 +58,8 @@ export function findGrowth(peaks: readonly DailyPeak[]): Growth | NoGrowth {
   const [lastCrest = 0, ...earlier] = crests.map(({ value }) => value).reverse();
   if (falls.isRegular && lastCrest > Math.max(...earlier) + depth / 4)
     return isWeekly ? followTrend(peaks) : 'unclear';
-  if (!rises.every((rise) => rise > depth / 4)) return 'cleanedUp';
+  if (!rises.every((rise) => rise > depth / 4))
+    return envelope === 'unclear' ? envelope : 'cleanedUp';
   return crests.length > 2 ? 'unclear' : followTrend(peaks);
 }
 

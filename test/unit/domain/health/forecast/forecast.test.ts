@@ -75,6 +75,16 @@ describe('forecastLimit', () => {
     expect(daysUntil(history, 1000)).toEqual([near(50), near(50), near(50)]);
   });
 
+  it.each([
+    [10, [0, 77, 77, 77, 77, 77, 77, 77, 90, 112]],
+    [17, [0, 0, 0, 0, 38, 87]],
+  ])('does not rule out growth if a cleanup every %i days leaves more and more', (days, left) => {
+    const curve = (age: number): number =>
+      300 + (left[Math.floor(age / days)] ?? NaN) + (200 * (age % days)) / days;
+    const history = sample(90, 1, (day) => curve(day + 90));
+    expect(daysUntil(history, 2000)).not.toBe('notGrowing');
+  });
+
   it('dates a steep leak after a few days of history', () => {
     const history = sample(6, 24, (day) => 500 + 50 * day);
     expect(daysUntil(history, 1000)).toEqual([near(10), near(10), near(10)]);
