@@ -140,9 +140,9 @@ export interface SetAcl {
   readonly acl: readonly { readonly scheme: string; readonly id: string }[];
 }
 
-/** Identifies an ACL by its schemes, which is enough for the two ACLs in the test. */
-export function aclText(acl: readonly { readonly scheme: string }[] = []): string {
-  return acl.map(({ scheme }) => scheme).join();
+/** Identifies an ACL by its IDs, since all of the test's entries grant everything. */
+export function aclText(acl: readonly { readonly id: string }[] = []): string {
+  return acl.map(({ id }) => id).join();
 }
 
 function newEffect(): CommandEffect {

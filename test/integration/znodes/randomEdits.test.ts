@@ -45,10 +45,6 @@ const ROOT_OF_ALL = path('/edits');
 const UNLIMITED = { rateLimiter: new RateLimiter({ perSecond: undefined }) };
 const NAMES = ['a', 'b', 'c', 'd', 'e'];
 const OTHER_ACL = [...OPEN_ACL, { scheme: 'ip', id: '127.0.0.1', permissions: 31 }];
-const KAZOO_OTHER = [
-  { scheme: 'world', id: 'anyone', perms: 'cdrwa' },
-  { scheme: 'ip', id: '127.0.0.1', perms: 'cdrwa' },
-];
 const MAX_ZNODES = 60;
 const DISTURBED = 0.1;
 
@@ -109,9 +105,13 @@ test(
           return;
         }
         case 3: {
-          const isOpen = shadow.znodes.get(at)?.acl.text === 'world';
-          await kazoo.setAcl(at, isOpen ? KAZOO_OTHER : 'open');
-          const acl = isOpen ? OTHER_ACL : OPEN_ACL;
+          // Unique like the values: undo compares contents, and takes an ACL equal to ours for ours.
+          const id = `10.${tokens >> 16}.${(tokens >> 8) & 255}.${tokens & 255}`;
+          const acl = [
+            { scheme: 'world', id: 'anyone', perms: 'cdrwa' },
+            { scheme: 'ip', id, perms: 'cdrwa' },
+          ];
+          await kazoo.setAcl(at, acl);
           return shadow.apply({ type: 'setAcl', path: at, acl }, 'kazoo');
         }
         default:
