@@ -1,4 +1,4 @@
-import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFailed, onTestFinished } from 'vitest';
 import type { Kazoo } from '../../tools/kazoo.mjs';
 import { effort, isLong } from '../../tools/long';
 import type { Proxy } from '../../tools/zookeeper/proxy.mjs';
@@ -53,6 +53,10 @@ export const churn = (scene: () => Scene, link: () => Proxy) =>
     });
 
     it.each(CASES)('keeps the tree live at $ms ms and $rate changes/s', async ({ ms, rate }) => {
+      // After a failure, the next case's clicks would close the folders that this one left open.
+      onTestFailed(async () => {
+        for (const name of CLICKED) await tree.collapse('Local', 'churn', name);
+      });
       link().latency(ms / 2);
       await tree.click('Local', 'churn', 'leaf');
       await workbench.editor('leaf').waitFor();
