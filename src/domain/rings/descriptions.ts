@@ -22,7 +22,7 @@ export function describePresetStatus({ program, version, status }: Preset): stri
   const name = version === '' ? program : `${program} ${version}`;
   switch (status) {
     case 'proved':
-      return l10n.t('Verified against the running program: {0}.', name);
+      return l10n.t('Verified against results from {0}.', name);
     case 'publishedVectors':
       return l10n.t('Verified against published test values: {0}.', name);
     case 'experimental':

@@ -54,8 +54,9 @@ export type KeyKind = 'text' | 'address' | 'uri';
 export type Picture = 'ring' | 'nearestRing' | 'table' | 'slots' | 'ranges' | 'buckets' | 'none';
 
 /**
- * How a preset was verified: against the running program (`proved`), against its published test
- * vectors (`publishedVectors`), or only by reading its source or specification (`experimental`).
+ * How a preset was verified: by running the program, its placement code or a client (`proved`),
+ * against its published test vectors (`publishedVectors`), or only by reading its source or
+ * specification (`experimental`).
  */
 export type PresetStatus = 'proved' | 'publishedVectors' | 'experimental';
 

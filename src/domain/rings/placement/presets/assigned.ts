@@ -122,7 +122,7 @@ export const assigned: readonly Definition[] = [
     preset: about({
       id: 'kafka-murmur2',
       program: 'Apache Kafka',
-      version: 'Java client; kafka-python 2.0.2',
+      version: 'Python client 2.0.2',
       title: l10n.t('Kafka default partitioner'),
       description: l10n.t('murmur2 of the key, sign bit cleared, modulo the number of partitions.'),
       options: [partitionsOption],
@@ -196,7 +196,7 @@ export const assigned: readonly Definition[] = [
     preset: about({
       id: 'cassandra-murmur3',
       program: 'Apache Cassandra',
-      version: 'Murmur3Partitioner',
+      version: 'Python driver 3.25',
       title: l10n.t('Cassandra tokens'),
       description: l10n.t(
         'murmur3 x64 with signed tail bytes; a node owns the ranges that end at its tokens.',
