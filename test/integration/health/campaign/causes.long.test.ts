@@ -185,7 +185,10 @@ describe.concurrent('an incident', () => {
         .toMatch(incident.named);
       const root = withLogs.findings.find(({ title }) => title.includes('likely root cause'));
       if (root) expect.soft(root.title).toMatch(incident.named);
-      if (incident.never) expect(JSON.stringify([bare, withLogs])).not.toMatch(incident.never);
+      // A server that starts before its peers does fail to reach them, and is reported as recovered.
+      const current = withLogs.findings.filter(({ title }) => !title.endsWith('(earlier)'));
+      const said = JSON.stringify([bare, { ...withLogs, findings: current }]);
+      if (incident.never) expect(said).not.toMatch(incident.never);
     },
   );
 });
