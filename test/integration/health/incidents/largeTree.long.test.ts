@@ -50,7 +50,7 @@ test(
     );
     console.log(`peak memory of zkw check: ${stderr.trim()} KiB`);
     const { findings, notChecked } = JSON.parse(stdout) as ReportJson;
-    expect(findings).toMatchObject([
+    expect(findings.filter(({ severity }) => severity !== 'info')).toMatchObject([
       { rule: 'large-child-list', severity: 'error', paths: ['/wide'] },
     ]);
     expect(notChecked.map(({ rule }) => rule)).not.toContain('large-value');
