@@ -119,8 +119,10 @@ function hasSameCount(
   const patience = SUSTAINED_SAMPLES * (Math.abs(latest) === 1 ? 3 : 1);
   if (isAtRest || repeats.length > patience) return false;
   if (lastMatch >= 0) return true;
-  if (repeats.length > 1 || (misses.length > 0 && misses.at(-1) === pairs.at(-1))) return undefined;
-  if (pairs.some(({ excess, writes }) => Math.abs(excess) <= writes + slack)) return true;
+  if (pairs.some(({ excess, writes }) => Math.abs(excess) <= writes + slack)) {
+    const isPending = repeats.length > 1 || (misses.length > 0 && misses.at(-1) === pairs.at(-1));
+    return isPending ? undefined : true;
+  }
   // One transaction can change many znodes, so only a gap far beyond the tree's own changes counts.
   const sizes = pairs.map(({ count }) => count);
   const margin = 2 * (Math.max(...sizes) - Math.min(...sizes)) + Math.max(...sizes) / 10;

@@ -153,6 +153,16 @@ describe('the claims', () => {
     expect(findings).toMatchObject([{ rule: 'data-differs', servers: ['s1'] }]);
   });
 
+  it('keep reporting a wide gap when two samples happen to have the same zxid', () => {
+    const samples = observe((id, index) => ({
+      sample: {
+        zxid: ZXID + BigInt(40 * index + (index < 4 ? id : 0)),
+        znodesAtZxid: id === 2 ? 900_000 : 500,
+      },
+    }));
+    expect(judge(samples)).toEqual(['ccvcc', 'error data-differs']);
+  });
+
   it('leave the restart check without an answer beside two leaders', () => {
     const samples = observe((id) => id === 3 && { role: 'leader' });
     expect(samples.map((sample) => modelEnsemble(sample).spare)).not.toContain(1);
