@@ -82,8 +82,9 @@ marks = {server['mark'] for server in servers if server.get('mark')}
 leaders = [server for server in servers if server['mode'] in ('leader', 'standalone')]
 others = [server for server in servers if 'hash' not in server]
 # Followers that commit have a leader. If it takes no clients, it is the one host that is left.
+# It must still answer srvr; a leader that is out of file descriptors deserves a warning.
 has_quiet_leader = not leader_serves and bool(marks) and len(others) == 1 and (
-    others[0] in leaders or not leaders)
+    others[0] in leaders or not leaders) and others[0]['mode'] != 'silent'
 if has_quiet_leader:
     others = []
 lists = {tuple(server['members']) for server in readable}

@@ -77,7 +77,7 @@ describe.concurrent('a healthy ensemble', () => {
         return health.find('quorum-at-risk')?.servers?.join() === server.connectString;
       });
       await server.start('serving');
-      await until('the finding clears', () => alarmsOf(health.live.report).length === 0);
+      await expect.poll(() => alarmsOf(health.live.report)).toEqual([]);
     }
     await health.samples(3);
     health.record('rolling-restart');
