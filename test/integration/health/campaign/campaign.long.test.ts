@@ -55,6 +55,9 @@ type Plan = ReturnType<typeof planRound>;
 function score(plan: Plan, truth: Truth, { code, claims, findings }: Checked): string {
   const having = (status: string) => claims.filter((c) => c.status === status).map(({ id }) => id);
   if (isWhole(truth)) {
+    // From outside, a leader with `leaderServes=no` looks like a server without a quorum.
+    if (plan.access === 'one' && truth.servers[plan.entry - 1]?.mode === 'not serving')
+      return code === 0 ? 'wrong: passed although no client can connect' : 'right';
     const errors = findings.filter(({ severity }) => severity === 'error').map(({ rule }) => rule);
     const alarms = [...errors, ...having('violated')];
     if (alarms.length > 0) return `wrong: a whole ensemble got ${alarms.join()}`;
