@@ -3,7 +3,7 @@ import { sumOf } from '../../../common/arithmetic';
 import { formatCount, short } from '../../../common/numbers';
 import type { RuleFinding, RuleOutcome } from '../../../findings/rule';
 import { EVENT_MS, SESSION_STORM, SUSTAINED_SAMPLES } from '../../../findings/thresholds';
-import { hasAllMembers } from '../../monitoring/ensembleSample';
+import { type EnsembleSample, hasAllMembers, sampleOf } from '../../monitoring/ensembleSample';
 import { ERROR_COUNTERS } from '../../monitoring/errorCounters';
 import { lastElection } from '../../monitoring/history';
 import type { ServerObservations } from '../../monitoring/observations';
@@ -16,6 +16,31 @@ import { durationText } from './pauses';
 const readLog = (members: Parameters<typeof nameServers>[0]) => ({
   text: l10n.t('Read the log of {0}.', nameServers(members)),
 });
+
+const THREAD_FAILURES = 'unrecoverable_error_count';
+/** Servers that began to serve within this time of each other did so after the same election. */
+const SAME_ELECTION_MS = 10_000;
+
+const hasRejoined = ({ uptimeMs = Infinity, totals }: ServerSample): boolean =>
+  uptimeMs < EVENT_MS && (totals.joins ?? 0) > 1;
+
+/** After a planned restart of the leader, at least that server is missing or has joined only once. */
+const isUnplannedElection = (sample: EnsembleSample): boolean =>
+  hasAllMembers(sample) &&
+  sample.members.every((member) => member.kind === 'answered' && hasRejoined(member.sample));
+
+/**
+ * Checks whether a restart explains a server's failed threads. On 3.8.0, a follower's threads often
+ * fail on the closed socket when it loses its leader under load, and it then rejoins as usual. Any
+ * other failure makes the server rejoin alone, or causes an election without a restart.
+ */
+function isRestartSideEffect(server: ServerSample, ensemble: EnsembleSample): boolean {
+  const { uptimeMs = Infinity, totals } = server;
+  if (totals.joins === undefined || uptimeMs >= EVENT_MS) return false;
+  const longest = Math.max(...ensemble.members.map((member) => sampleOf(member)?.uptimeMs ?? 0));
+  const isAfterElection = longest - uptimeMs < SAME_ELECTION_MS;
+  return totals.joins <= 1 || (isAfterElection && !isUnplannedElection(ensemble));
+}
 
 /** Reports each error counter that rose while we watched. */
 export function errorsRising(observations: ServerObservations): RuleOutcome[] {
@@ -32,20 +57,22 @@ export function errorsRising(observations: ServerObservations): RuleOutcome[] {
     const rises = currentMembers(observations).flatMap((member) =>
       stepsOf(samples, member.address, ({ errors }) => errors && (errors[name] ?? 0))
         .filter(({ increase }) => increase > 0)
-        .map(({ increase, to }) => ({ member, increase, at: to.at })),
+        .map((step) => ({ member, ...step })),
     );
     if (rises.length === 0) return [];
     const members = [...new Set(rises.map(({ member }) => member))];
     const count = formatCount(sumOf(rises, ({ increase }) => increase));
+    const isExplained =
+      name === THREAD_FAILURES && rises.every(({ after, to }) => isRestartSideEffect(after, to));
     return [
       {
-        severity: isRoutine ? 'info' : 'warning',
+        severity: isRoutine || isExplained ? 'info' : 'warning',
         title: l10n.t('{0} on {1}', describe(), nameServers(members)),
         shortTitle: describe(),
         evidence: l10n.t('The counter {0} rose by {1}.', name, count),
         remedy: [readLog(members)],
         servers: memberAddresses(members),
-        at: Math.max(...rises.map(({ at }) => at)),
+        at: Math.max(...rises.map(({ to }) => to.at)),
       },
     ];
   });
@@ -70,12 +97,11 @@ export function recentlyStarted(observations: ServerObservations): RuleOutcome[]
   );
   if (!latest || recent.length === 0) return gaps;
   const age = durationText(Math.min(...recent.map(({ sample }) => sample.uptimeMs ?? 0)));
-  const keptRunning = ({ sample }: Answered): boolean => (sample.totals.joins ?? 0) > 1;
-  const failed = recent.filter(({ sample }) => sample.errors?.['unrecoverable_error_count']);
-  const rejoined = recent.filter(keptRunning);
-  const started = recent.filter((member) => !keptRunning(member));
-  // After a planned restart of the leader, at least that server has joined only once.
-  const isUnplanned = hasAllMembers(latest) && rejoined.length === latest.members.length;
+  const failed = recent.filter(
+    ({ sample }) => sample.errors?.[THREAD_FAILURES] && !isRestartSideEffect(sample, latest),
+  );
+  const rejoined = recent.filter(({ sample }) => hasRejoined(sample));
+  const started = recent.filter(({ sample }) => !hasRejoined(sample));
   const say = (members: readonly Answered[], text: (names: string) => string): string[] =>
     members.length > 0 ? [text(nameServers(members))] : [];
   const evidence = [
@@ -85,7 +111,7 @@ export function recentlyStarted(observations: ServerObservations): RuleOutcome[]
   ].join(' ');
   const suspects = failed.length > 0 ? failed : recent;
   const common = { evidence, servers: memberAddresses(suspects), chart: 'elections' } as const;
-  if (isUnplanned && failed.length === 0) {
+  if (isUnplannedElection(latest) && failed.length === 0) {
     const title = l10n.t('An election {0} ago, although no server restarted', age);
     const cause = l10n.t(
       'Possible causes: the leader paused or ran out of memory, a network or disk fault, a reconfig, or a zxid rollover.',

@@ -43,6 +43,26 @@ describe('recently-started', () => {
     const observations = withValues((_, id) => ({ uptime: 5_000, ...values(id) }));
     expect(grade('recently-started', observations)).toBe(severity);
   });
+
+  // Server 2's thread fails before the third sample.
+  it.each<[string, (id: number) => Values, string]>([
+    ['a restart of the leader', (id) => joined(id === 3 ? 1 : 2), 'info'],
+    ['its own start', (id) => ({ ...joined(1), ...(id !== 2 && { uptime: DAY_MS }) }), 'info'],
+    ['an election without a restart', () => joined(2), 'warning'],
+    [
+      'nothing that the others noticed',
+      (id) => (id === 2 ? joined(2) : { ...joined(1), uptime: 60_000 }),
+      'warning',
+    ],
+  ])('grades a thread that failed during %s', (_, values, severity) => {
+    const observations = withValues((index, id) => ({
+      uptime: 5_000,
+      unrecoverable_error_count: id === 2 && index > 1 ? 1 : 0,
+      ...values(id),
+    }));
+    const grades = ['errors-rising', 'recently-started'].map((rule) => grade(rule, observations));
+    expect(grades).toEqual([severity, severity]);
+  });
 });
 
 describe('data-vanished', () => {
