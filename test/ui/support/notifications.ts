@@ -51,11 +51,13 @@ export class Notifications {
     await this.toggle('hidden');
   }
 
-  /** The list renders only the rows in view, and a full list may have scrolled past the newest. */
+  /**
+   * The list renders only the rows in view, and a full list may have scrolled past the newest. This
+   * avoids a locator, which would wait for a center that has just closed.
+   */
   private async scrollToTop(): Promise<void> {
-    for (const list of await this.center.locator('.monaco-list-rows').all()) {
-      await list.dispatchEvent('wheel', { deltaY: -10_000 });
-    }
+    await this.page.evaluate(`document.querySelector('${CENTER} .monaco-list-rows')?.dispatchEvent(
+      new WheelEvent('wheel', { deltaY: -10000, bubbles: true, cancelable: true }))`);
   }
 
   private async open(): Promise<void> {
