@@ -54,11 +54,11 @@ it('loads a million znodes and seeks by 10,000 transactions', async () => {
     const back = await timed(() => past.goTo({ zxid: before }));
     expect(past.recorded.position.zxid).toBe(before);
     const measured = [
-      { what: `s to serve ${ZNODES} znodes of ${BYTES} bytes`, value: ours.seconds, goal: 15 },
-      { what: 'MB of memory for it, at most', value: ours.megabytes, goal: 1_000 },
-      { what: 's that ZooKeeper takes to serve them', value: theirs },
-      { what: `s to go on by ${MOVE} transactions`, value: forward, goal: 0.3 },
-      { what: `s to go back by ${MOVE} transactions`, value: back, goal: 0.3 },
+      { what: `load ${ZNODES} znodes of ${BYTES} bytes, s`, value: ours.seconds, goal: 15 },
+      { what: 'peak memory, MB', value: ours.megabytes, goal: 1_000 },
+      { what: 'the same load in ZooKeeper, s', value: theirs },
+      { what: `seek forward ${MOVE} transactions, s`, value: forward, goal: 0.3 },
+      { what: `seek back ${MOVE} transactions, s`, value: back, goal: 0.3 },
     ];
     printGoals(measured);
     expect(measured.filter(({ value, goal = Infinity }) => value > goal)).toEqual([]);
