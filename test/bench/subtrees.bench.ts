@@ -68,4 +68,4 @@ it('processes subtrees at least eight times as fast as one request per znode', a
     await kazoo.close();
     await server.stop();
   }
-});
+}, 1_800_000); // the baseline alone can take over ten minutes
