@@ -1,6 +1,6 @@
 /**
  * The thresholds of the server and tree rules. The generated Prometheus alerts use the same values,
- * and `media/docs/health/health-rules.md` lists them.
+ * and `media/docs/health/health-rules.md` lists the main ones.
  */
 
 /** Fractions of `jute.maxbuffer` at which a size is worth knowing, and needs attention. */
