@@ -64,6 +64,9 @@ const project = (name, include, seconds, workers = 1, zookeeper) => ({
   },
 });
 
+/** Its timeout also bounds the tests that check for linear running time. */
+export const unit = project('unit', ['test/unit/**/*.test.ts'], 60, 2);
+
 export default defineConfig({
   test: {
     root,
@@ -75,8 +78,7 @@ export default defineConfig({
       reportOnFailure: true,
     },
     projects: [
-      // This timeout also bounds the tests that check for linear running time.
-      project('unit', ['test/unit/**/*.test.ts'], 60, 2),
+      unit,
       project('integration', [`test/integration/**/${OTHERS}.test.ts`], 180, 3, '3.8'),
       project('integration-3.9', SERVERS, 180, 2, '3.9'),
       project('ui', ['test/ui/*.test.ts'], 180, 2),

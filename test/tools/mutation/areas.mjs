@@ -1,0 +1,35 @@
+// @ts-check
+
+const CHANGES = 'services/znodes/changes';
+
+/**
+ * The code that decides safety. `sources` are globs below `src/`, and `tests` are globs below
+ * `test/unit/`; both omit the extension. List fast tests first: a mutant's run ends at its first failure.
+ * @type {Record<string, { sources: string[], tests: string[] }>}
+ */
+export const AREAS = {
+  consents: {
+    sources: [`${CHANGES}/{pipeline,accessChanges,lockout}`, 'domain/znodes/connection/protection'],
+    tests: [
+      'domain/znodes/connection/protection',
+      `${CHANGES}/{lockout,accessChanges}`,
+      `${CHANGES}/consents`,
+    ],
+  },
+  undo: {
+    sources: [`${CHANGES}/plans/undoRules`],
+    tests: [`${CHANGES}/plans/undoRules`],
+  },
+  claims: {
+    sources: ['domain/health/rules/claims/*'],
+    tests: ['domain/health/rules/claims'],
+  },
+  rollout: {
+    sources: ['domain/rollout/{nextStep,election}', 'domain/operations/rollout/{decide,liveState}'],
+    tests: ['domain/rollout/steps', 'domain/operations/rollout/decide'],
+  },
+  heap: {
+    sources: ['domain/capacity/ensemble/heap', 'domain/capacity/plan/machine'],
+    tests: ['domain/capacity/ensemble/heap', 'domain/capacity/plan/machine'],
+  },
+};

@@ -1,0 +1,30 @@
+// @ts-check
+
+import { matchesGlob, relative } from 'node:path';
+import { defineConfig } from 'vitest/config';
+import { BaseSequencer } from 'vitest/node';
+import { unit } from '../../vitest.config.mjs';
+import { AREAS } from './areas.mjs';
+
+const { tests = [] } = AREAS[process.env['ZKW_AREA'] ?? ''] ?? {};
+const include = tests.map((glob) => `test/unit/${glob}.test.ts`);
+
+class ListedOrder extends BaseSequencer {
+  /** @override @param {import('vitest/node').TestSpecification[]} files */
+  async sort(files) {
+    /** @param {{ moduleId: string }} file */
+    const rank = ({ moduleId }) =>
+      include.findIndex((glob) => matchesGlob(relative(unit.test.root, moduleId), glob));
+    return files.toSorted((a, b) => rank(a) - rank(b));
+  }
+}
+
+/** The unit tests of one area. */
+export default defineConfig({
+  test: {
+    ...unit.test,
+    include,
+    sequence: { sequencer: ListedOrder },
+    experimental: { fsModuleCache: false }, // each run has its own copy of the sources
+  },
+});
