@@ -9,11 +9,11 @@
  * covers every result on record for the area. Reports are in `test/output/mutation/`.
  */
 
-import { execFileSync } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, matchesGlob } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { parseArgs } from 'node:util';
+import { parseArgs, promisify } from 'node:util';
 import { cached } from '../cache.mjs';
 import { ensureModules } from '../ensureModules.mjs';
 import { AREAS } from './areas.mjs';
@@ -44,7 +44,7 @@ const tools = await cached('stryker', PACKAGES.join(' '), 'StrykerJS', async (fo
   const flags = ['--ignore-scripts', '--legacy-peer-deps', '--no-audit', '--no-fund'];
   writeFileSync(join(folder, 'package.json'), '{}');
   const shell = process.platform === 'win32'; // npm is a .cmd file there
-  execFileSync('npm', ['install', ...flags, ...PACKAGES], { cwd: folder, shell });
+  await promisify(execFile)('npm', ['install', ...flags, ...PACKAGES], { cwd: folder, shell });
 });
 mkdirSync(OUTPUT, { recursive: true });
 const scores = [...selection].map(([area, patterns]) => {
@@ -161,7 +161,7 @@ function summarize(area, patterns) {
   ];
   const mutants = killed + timedOut + survived;
   const percent = Math.floor((1000 * (killed + timedOut)) / mutants) / 10;
-  return { area, mutants, killed, timedOut, survived, percent };
+  return { area, mutants, killed, timedOut, survived, percent, crashed: count('RuntimeError') };
 }
 
 /** @param {Mutant} mutant @param {string} source */
