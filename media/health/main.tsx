@@ -57,6 +57,7 @@ let limits: LimitsState | undefined;
 let chartHistory: ChartHistoryUpdate | undefined;
 let sessions: SessionTable | undefined;
 let rows: readonly ChartRow[] = [];
+let wasWatched: boolean | undefined;
 
 /** Renders the sections, with the answer first and the details last. Each calls `useHealth`. */
 function show(): void {
@@ -95,6 +96,14 @@ function show(): void {
     document.getElementById('health') ?? document.body,
   );
   saveState({ ...state, preferences, colors: colors.saved });
+  reportWatching();
+}
+
+/** In a browser, VS Code can miss that its window got the focus through a click on this page. */
+function reportWatching(): void {
+  const isWatched = document.hasFocus() || openSections.get('charts') === true;
+  if (isWatched !== wasWatched) post({ type: 'watching', isWatched });
+  wasWatched = isWatched;
 }
 
 function setPreferences(change: Partial<Preferences>): void {
@@ -126,6 +135,7 @@ listen((received) => {
   show();
 });
 onThemeChange(show);
+window.addEventListener('focus', reportWatching);
 post({ type: 'ready' });
 
 /** The verdict, the page's main action and the headline numbers. */

@@ -110,6 +110,8 @@ export type FromHealthPage =
   | { readonly type: 'ready' | 'connect' | 'scan' | 'stopScan' | 'choosePlan' | 'export' | 'help' }
   | { readonly type: 'rebalance' | 'restart' | 'applyPlan' }
   | { readonly type: 'rollout'; readonly request: RolloutRequest }
+  /** Whether the page has the focus or shows its charts, so that sampling must go on. */
+  | { readonly type: 'watching'; readonly isWatched: boolean }
   | SessionsRequest
   | { readonly type: 'monitor' | 'adminCommand'; readonly address: string }
   | { readonly type: 'balance'; readonly request: BalanceRequest }

@@ -26,6 +26,7 @@ const view = await openHealthPage({ width: 1400, height: 2400 });
 const createController = (posted) =>
   new HealthController({
     connectionId: 'bench',
+    isInUse: () => true,
     describeConnection: () => ({ name: 'Bench', connection: 'live' }),
     post: (/** @type {unknown} */ message) => posted.push(message),
   });
@@ -66,6 +67,7 @@ async function follow() {
   const controller = createController(posted);
   const sampler = new EnsembleSampler({
     connectionId: 'bench',
+    isInUse: () => true,
     client: { state: { kind: 'disconnected' }, getConfig: () => Promise.reject(new Error('none')) },
     route: { connectString: ensemble.connectString },
     adminPort: () => 1,

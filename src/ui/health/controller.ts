@@ -46,14 +46,18 @@ export interface HealthControllerContext {
   readonly treeFindings?: () => readonly Finding[];
   readonly getLimitReport?: () => Report | undefined;
   readonly getRollout?: () => HealthStatus['rollout'];
+  /** Whether the user may be looking. If not, sampling pauses until `resume`. */
+  readonly isInUse: () => boolean;
   readonly post: (message: ToHealthPage) => void;
 }
 
 const MAX_MARKERS = 200;
+/** A short visit to another window leaves no gap in the samples. */
+const PAUSE_AFTER_MS = 30_000;
 
 /**
  * The state of one Health page: an hour of samples and events, the findings, and the attached plan.
- * Sampling continues while the tab is hidden.
+ * Sampling continues while the tab is hidden, but not while the window is in the background.
  */
 export class HealthController implements Disposable {
   readonly scan: PageScan;
@@ -64,6 +68,11 @@ export class HealthController implements Disposable {
   private latest: ChartReading | undefined;
   private plan: AttachedPlan | undefined;
   private isVisible = true;
+  /** Undefined while paused. */
+  private sampling: Disposable | undefined;
+  private unusedSince: number | undefined;
+  /** The time of the last sample before a pause. It proves nothing about the present. */
+  private staleAt: number | undefined;
 
   constructor(private readonly context: HealthControllerContext) {
     this.scan = new PageScan(context.scan, () => this.postStep(undefined));
@@ -79,7 +88,8 @@ export class HealthController implements Disposable {
 
   /** Switches to another source. Every reconnect creates a new one; a past state has none. */
   follow(source: HealthSource | undefined): void {
-    if (source?.sampler === this.source?.sampler) return this.postStep(undefined);
+    if (source?.sampler === this.source?.sampler) return this.resume();
+    this.pause();
     this.following.dispose();
     this.following = new DisposableStore();
     this.source = source;
@@ -87,12 +97,22 @@ export class HealthController implements Disposable {
       for (const reading of source.sampler.readings) this.record(reading);
       const onDidChange = (): void => {
         const reading = source.sampler.readings.at(-1);
+        if (reading) this.pauseIfUnused(reading.sample.at);
         this.postStep(reading && this.record(reading));
       };
       this.following.add(source.check.onDidChange(onDidChange));
-      this.following.add(source.check.hold());
+      this.sampling = source.check.hold();
     }
     this.postSnapshot();
+  }
+
+  /** Updates the page, and samples again at once if it is paused but needed. */
+  resume(): void {
+    if (this.isNeeded) {
+      this.unusedSince = undefined;
+      this.sampling ??= this.source?.check.hold();
+    }
+    this.postStep(undefined);
   }
 
   /** A hidden page gets no updates, so it needs the full state when it is shown again. */
@@ -122,8 +142,28 @@ export class HealthController implements Disposable {
 
   dispose(): void {
     this.isVisible = false;
+    this.pause();
+    this.source = undefined;
     this.following.dispose();
     this.scan.dispose();
+  }
+
+  private get isNeeded(): boolean {
+    const rollout = this.context.getRollout?.();
+    const isRolling = rollout !== undefined && rollout.ending === undefined;
+    return isRolling || this.scan.state === 'running' || this.context.isInUse();
+  }
+
+  private pauseIfUnused(now: number): void {
+    this.unusedSince = this.isNeeded ? undefined : (this.unusedSince ?? now);
+    if (now - (this.unusedSince ?? now) < PAUSE_AFTER_MS) return;
+    this.pause();
+    this.staleAt = now;
+  }
+
+  private pause(): void {
+    this.sampling?.dispose();
+    this.sampling = undefined;
   }
 
   private postStep(row: ChartRow | undefined): void {
@@ -164,11 +204,14 @@ export class HealthController implements Disposable {
       isBlind &&
       verdictOf(judged) === 'unknown' &&
       report.claims?.some(({ isPending }) => isPending) === true;
-    const isWaiting = connection === 'live' ? !current || isSettling : scan.state === 'running';
+    const isStale = !current || current.sample.at === this.staleAt;
+    const isWaiting = connection === 'live' ? isStale || isSettling : scan.state === 'running';
     const verdict = !isOpen
       ? l10n.t('not connected')
       : isWaiting
-        ? l10n.t('checking…')
+        ? source && !this.sampling
+          ? l10n.t('paused while the window is in the background')
+          : l10n.t('checking…')
         : describeVerdict(judged);
     const isUnknown = !isWaiting && verdictOf(judged) === 'unknown';
     const obstacle = isUnknown ? report.notChecked.find((gap) => gap.isEssential) : undefined;

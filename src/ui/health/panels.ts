@@ -64,6 +64,8 @@ type Update = ToHealthPage | BalanceUpdate | LimitsUpdate | SessionsUpdate;
 interface HealthPage {
   readonly panel: vscode.WebviewPanel;
   readonly controller: HealthController;
+  /** See the message `watching`. */
+  isWatched?: boolean;
   /** Undefined unless the connection is live. */
   balance?: BalanceSection | undefined;
   readonly postBalance: () => void;
@@ -116,6 +118,7 @@ export class HealthPanels {
         treeFindings: () => findings.get(connectionId, ROOT)?.findings ?? [],
         getLimitReport: () => page.limits?.report,
         getRollout: () => rollouts.get(connectionId)?.view,
+        isInUse: () => vscode.window.state.focused || (panel.visible && page.isWatched === true),
         post,
       }),
     );
@@ -148,6 +151,7 @@ export class HealthPanels {
     host.own(sessions.onDidChange((id) => (id === connectionId ? follow() : undefined)));
     host.own(rollouts.onDidChange((id) => (id === connectionId ? follow() : undefined)));
     host.own(connections.onDidChange(follow));
+    host.own(vscode.window.onDidChangeWindowState(() => controller.resume()));
     host.own(
       findings.onDidChange((change) =>
         change.connectionId === connectionId ? follow() : undefined,
@@ -208,6 +212,9 @@ export class HealthPanels {
         controller.postSnapshot();
         page.postLimits();
         return page.postBalance();
+      case 'watching':
+        page.isWatched = message.isWatched;
+        return controller.resume();
       case 'limits':
         return page.limits?.handle(message.request);
       case 'balance':

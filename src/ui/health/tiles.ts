@@ -16,6 +16,7 @@ import type { HealthTile, Tone } from '../../protocol/limits';
 /** Shown in place of a number that is unknown. */
 const NO_VALUE = '–';
 const TREND_SAMPLES = 60;
+const RECENT_MS = 60_000;
 
 /**
  * Returns the headline numbers of the latest reading. A tile takes the color of its findings.
@@ -31,7 +32,10 @@ export function buildTiles(
   const worstOf = (id: Finding['tile']): Finding | undefined =>
     findings.find(({ tile, severity }) => tile === id && severity !== 'info');
   const serving = servingMembers(sample);
-  const latency = writeLatency(reading);
+  // On a quiet ensemble, only some samples have a write.
+  const recent = readings.filter((past) => sample.at - past.sample.at <= RECENT_MS);
+  const latencies = serving.length > 0 ? recent.map(writeLatency) : [];
+  const latency = latencies.findLast(Number.isFinite) ?? NaN;
   return [
     {
       id: 'quorum',
@@ -47,7 +51,7 @@ export function buildTiles(
       title: l10n.t('Write latency'),
       value: Number.isNaN(latency) ? NO_VALUE : measuredText(significant(latency, 2), 's'),
       exact: Number.isNaN(latency) ? undefined : measuredText(latency, 's'),
-      detail: describeWrites(reading),
+      detail: describeWrites(reading, latency),
       tone: worstOf('latency')?.severity,
       trend: readings.slice(-TREND_SAMPLES).map(writeLatency).filter(Number.isFinite),
     },
@@ -106,13 +110,12 @@ const describeSilence = (serving: number): string =>
   serving === 0 ? l10n.t('no server is serving') : l10n.t('not reported by the servers');
 
 /** States the write rate, or why there is no latency. */
-function describeWrites(reading: ChartReading): string {
-  const { sample, window } = reading;
+function describeWrites({ sample, window }: ChartReading, latency: number): string {
   const serving = servingMembers(sample).length;
   const servers = [...(window?.servers.values() ?? [])];
   if (serving > 0 && servers.length === 0) return l10n.t('not measured yet');
   if (servers.every(({ writeCount }) => writeCount === undefined)) return describeSilence(serving);
-  if (Number.isNaN(writeLatency(reading))) return l10n.t('no recent writes');
+  if (Number.isNaN(latency)) return l10n.t('no recent writes');
   return window?.writes === undefined ? '' : l10n.t('Writes: {0}/s', short(window.writes, 2));
 }
 

@@ -11,6 +11,7 @@ import type { ConnectionsProvider } from './provider';
 
 const RECHECK_PERIOD_MS = 1_000;
 const RECHECKS_PER_BATCH = 10;
+const RECHECKS_ON_FOCUS = 200;
 const RECHECK_AGE_MS = 2_000;
 const MAX_REVEAL_ATTEMPTS = 5;
 const REVEAL_MS = 300;
@@ -28,6 +29,7 @@ export class ConnectionsView extends DisposableOwner {
   private readonly expanded = new Set<string>();
   /** The items whose expansion may have been dropped, until the user does something else. */
   private readonly expanding = new Set<TreeNode>();
+  private hadFocus = vscode.window.state.focused;
 
   constructor(
     private readonly provider: ConnectionsProvider,
@@ -67,7 +69,13 @@ export class ConnectionsView extends DisposableOwner {
       }),
     );
     this.store.add(sessions.onDidChangeZnodes(() => this.deselectDeleted()));
-    this.store.add(every(RECHECK_PERIOD_MS, () => this.recheck()));
+    this.store.add(every(RECHECK_PERIOD_MS, () => this.recheck(RECHECKS_PER_BATCH)));
+    this.store.add(
+      vscode.window.onDidChangeWindowState(({ focused }) => {
+        if (focused && !this.hadFocus) this.recheck(RECHECKS_ON_FOCUS);
+        this.hadFocus = focused;
+      }),
+    );
   }
 
   /** Filters out deleted items, which VS Code leaves in the selection. */
@@ -193,9 +201,11 @@ export class ConnectionsView extends DisposableOwner {
     listener.dispose();
   }
 
-  private recheck(): void {
+  /** Polls the child counts, which have no watches. A window in the background doesn't. */
+  private recheck(limit: number): void {
     if (!this.view.visible) return;
-    for (const { model } of this.sessions.all()) model.recheck(RECHECKS_PER_BATCH, RECHECK_AGE_MS);
+    if (vscode.window.state.focused)
+      for (const { model } of this.sessions.all()) model.recheck(limit, RECHECK_AGE_MS);
     this.provider.markOverdue();
   }
 }

@@ -29,7 +29,9 @@ function opened(
   const posted: ToHealthPage[] = [];
   const state = { name: 'Local', connection: 'live' as HealthStatus['connection'] };
   const rollout: { view?: RolloutView } = {};
+  const window = { isFocused: true };
   const controller = new HealthController({
+    isInUse: () => window.isFocused,
     getRollout: () => rollout.view,
     connectionId: 'local',
     describeConnection: () => state,
@@ -47,7 +49,7 @@ function opened(
     const message = last();
     return message.type === 'snapshot' ? unpackRows(message.rows).length : undefined;
   };
-  return { ensemble, controller, posted, last, rowCount, state, rollout };
+  return { ensemble, controller, posted, last, rowCount, state, rollout, window };
 }
 
 describe('HealthController', () => {
@@ -72,6 +74,45 @@ describe('HealthController', () => {
     expect(last().status.tiles[0]).toMatchObject({ value: '2 of 3', tone: 'warning' });
     controller.dispose();
     expect(ensemble.holders).toBe(0);
+  });
+
+  test('pauses in the background, and gives no verdict until it has caught up', () => {
+    const { ensemble, controller, last, window } = opened();
+    window.isFocused = false;
+    ensemble.step();
+    expect(ensemble.holders).toBe(1);
+    for (let i = 0; i < 20; i++) if (ensemble.holders > 0) ensemble.step();
+    controller.follow(ensemble);
+    expect(ensemble.holders).toBe(0);
+    const title = 'Local: paused while the window is in the background';
+    expect(last().status).toMatchObject({ tone: 'unknown', title });
+    window.isFocused = true;
+    controller.resume();
+    expect([ensemble.holders, last().status.title]).toEqual([1, 'Local: checking…']);
+    ensemble.step();
+    expect(last().status.tone).not.toBe('unknown');
+  });
+
+  test.each(['rollout', 'scan'])('keeps sampling in the background during a %s', (task) => {
+    const { ensemble, controller, rollout, window } = opened(
+      undefined,
+      () => new Promise(() => {}),
+    );
+    if (task === 'scan') void controller.scan.start();
+    else rollout.view = { ending: undefined } as RolloutView;
+    window.isFocused = false;
+    for (let i = 0; i < 20; i++) ensemble.step();
+    expect(ensemble.holders).toBe(1);
+  });
+
+  test('keeps the write latency for a minute without writes', () => {
+    const { ensemble, last } = opened();
+    ensemble.step();
+    ensemble.step();
+    ensemble.step({ hasWrites: false });
+    expect(last().status.tiles[1]?.value).toMatch(/ ms$/);
+    for (let i = 0; i < 15; i++) ensemble.step({ hasWrites: false });
+    expect(last().status.tiles[1]).toMatchObject({ value: '–', detail: 'no recent writes' });
   });
 
   test('hides the warnings that a running rollout causes, but no others', () => {

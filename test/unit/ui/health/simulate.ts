@@ -44,6 +44,7 @@ export interface Event {
   /** Servers that are running without a quorum. */
   readonly idle?: readonly number[];
   readonly reset?: number;
+  readonly hasWrites?: boolean;
 }
 
 /**
@@ -87,7 +88,10 @@ export class SimulatedEnsemble implements HealthSource {
     };
   }
 
-  step({ leader, lost = [], idle = [], reset }: Event = {}, afterMs = INTERVAL_MS): ChartReading {
+  step(
+    { leader, lost = [], idle = [], reset, hasWrites = true }: Event = {},
+    afterMs = INTERVAL_MS,
+  ): ChartReading {
     this.at += afterMs;
     this.ticks++;
     const seconds = afterMs / 1000;
@@ -100,7 +104,7 @@ export class SimulatedEnsemble implements HealthSource {
     if (reset !== undefined) this.counters[reset] = none();
     const wave = 1 + 0.5 * Math.sin(this.ticks / 55) + 0.08 * Math.sin(this.ticks * 1.7);
     const members = this.counters.map((server, i): MemberSample => {
-      const writes = Math.round(40 * (i + 2) * wave * seconds);
+      const writes = hasWrites ? Math.round(40 * (i + 2) * wave * seconds) : 0;
       const reads = Math.round(300 * (i + 2) * wave * seconds);
       this.counter += BigInt(writes);
       server.writes += writes;
