@@ -99,7 +99,7 @@ export const connections = (scene: () => Scene) =>
     });
 
     it('finds the uneven clients of the sandbox, and rebalances them', async () => {
-      const { page, quickInput } = workbench;
+      const { page } = workbench;
       const follow = async (step: string, name: string): Promise<void> => {
         await page.locator('.tab', { hasText: 'Walkthrough' }).click();
         await page.locator('.getting-started-step', { hasText: step }).click();
@@ -110,8 +110,6 @@ export const connections = (scene: () => Scene) =>
       await finding('clients-unbalanced').waitFor();
       await finding('limit-approaching').waitFor();
       await follow('Rebalance clients', 'Rebalance the Sandbox');
-      await quickInput.option('Close Connections for Me…').waitFor();
-      await quickInput.pick('Close Connections for Me…');
       await workbench.modal.getByRole('button', { name: 'Rebalance' }).click();
       await workbench.notifications.find(/^The load is balanced\./);
       await workbench.notifications.clear();

@@ -62,6 +62,7 @@ export const rollout = (scene: () => Pick<Scene, 'workbench'>) =>
       await checkLayout(workbench, 'rollout-done');
       await expect.poll(() => accessibilityProblems(workbench)).toEqual([]);
       await button('Rebalance Clients…').click();
+      await confirm(/even out the servers/, 'More Options…');
       await workbench.quickInput.option('Balance Request Rates Instead').waitFor();
       await workbench.quickInput.cancel();
       await button('Back to Health').click();

@@ -68,7 +68,7 @@ const MEASURE_MS = 10_000;
 export async function rebalanceClients(context: RebalanceContext): Promise<void> {
   const { ui, reader, session, target } = context;
   let options: RebalanceOptions = { included: [] };
-  for (;;) {
+  for (let isFirst = true; ; isFirst = false) {
     const info = {
       title: l10n.t('Rebalance Clients'),
       message: options.measureMs
@@ -81,11 +81,15 @@ export async function rebalanceClients(context: RebalanceContext): Promise<void>
       readPlanInput(reader, { ...settings, signal }),
     );
     const plan = planRebalance(input);
-    const step = await askNextStep(ui, plan, {
-      prefix: context.prefix.read(),
-      included: options.included,
-      methods: listCloseMethods(input.survey.sample),
-    });
+    const prefix = context.prefix.read();
+    const methods = listCloseMethods(input.survey.sample);
+    // If there is nothing to choose, start with the confirmation, which explains the plan best.
+    const isPlain = isFirst && plan.moves.length > 0 && plan.willBeEven && !session.writer.refusal;
+    const usual = isPlain
+      ? methods.find((id) => id === 'simulated' || (id === 'prefix' && prefix !== ''))
+      : undefined;
+    const step =
+      usual ?? (await askNextStep(ui, plan, { prefix, included: options.included, methods }));
     if (step === 'include') {
       options = { ...options, included: await askIncluded(ui, plan, options.included) };
     } else if (step === 'switch') {
@@ -116,7 +120,7 @@ export async function rebalanceClients(context: RebalanceContext): Promise<void>
           : []),
         ...(reportsDangers(input.survey.sample) ? [] : [describeUnmonitored()]),
       ];
-      await confirm(context, plan, notes);
+      if (!(await confirm(context, plan, notes))) continue;
       await session.writer.checkEnsemble?.();
       return run(context, plan, options, choice, abort);
     }
@@ -146,11 +150,12 @@ async function getPrefix({ prefix, ui }: RebalanceContext): Promise<Command> {
   return parsed.words;
 }
 
+/** Returns false if the user asks for the other options. */
 async function confirm(
   { ui, target }: RebalanceContext,
   plan: RebalancePlan,
   notes: readonly string[],
-): Promise<void> {
+): Promise<boolean> {
   const paragraphs = [
     [l10n.t('Connection: {0}', formatTargetName(target))],
     plan.servers.map(
@@ -161,12 +166,16 @@ async function confirm(
     describeProtected(plan),
     notes,
   ];
-  const isConfirmed = await withProductionLabel(target, ui).confirm({
+  const isConfirmed = await withProductionLabel(target, ui).decide({
     message: l10n.t('Disconnect clients to even out the servers?'),
     detail: paragraphs.flatMap((lines) => (lines.length > 0 ? lines.join('\n') : [])).join('\n\n'),
-    action: l10n.t('Rebalance'),
+    actions: [
+      { label: l10n.t('Rebalance'), value: true },
+      { label: l10n.t('More Options…'), value: false },
+    ],
   });
-  if (!isConfirmed) throw new Canceled();
+  if (isConfirmed === undefined) throw new Canceled();
+  return isConfirmed;
 }
 
 /** Waits for the user to run a round's commands. Declining stops the rebalancing. */

@@ -25,7 +25,10 @@ function setUp(answers: Answer[], refusal?: 'readOnlyConnection') {
     withProgress: (_, task) => task(new AbortController().signal, () => {}),
     session: { id: 'prod', writer: { refusal } },
     target: { name: 'Prod', production: true },
-    prefix: { read: () => '', save: (text) => Promise.resolve(void saved.push(text)) },
+    prefix: {
+      read: () => saved.at(-1) ?? '',
+      save: (text) => Promise.resolve(void saved.push(text)),
+    },
     showCommands: () => Promise.resolve(),
     copy: async (text) => {
       await ensemble.close(
@@ -41,7 +44,7 @@ const MANUAL = { pick: 'Show Me the Commands…' };
 describe('Rebalance Clients', () => {
   it('confirms with the production label, verifies a round, and reports when canceled', async () => {
     const round = [{ pick: 'Copy Commands' }, { pick: 'Verify and Continue' }];
-    const { ui, run } = setUp([MANUAL, 'yes', ...round, 'cancel']);
+    const { ui, run } = setUp([MANUAL, { press: 'Rebalance' }, ...round, 'cancel']);
     await run();
     expect(ui.asked.join('\n')).toContain('Connections: 30 / 0 / 0 → 10 / 10 / 10');
     expect(ui.asked.join('\n')).toContain('Prod (production): Disconnect clients');
@@ -58,10 +61,18 @@ describe('Rebalance Clients', () => {
       { pick: 'Close Connections for Me…' },
       { type: '{host}', refused: /must start with a program/ },
       'accept',
-      'no',
+      { press: undefined },
     ]);
     await expect(run()).rejects.toThrow(Canceled);
     expect([ensemble.batches, saved]).toEqual([[], ['ssh {host} sudo']]);
+  });
+
+  it('starts with the confirmation once a prefix is saved, and still offers the rest', async () => {
+    const { ensemble, ui, saved, run } = setUp([{ press: 'More Options…' }, 'cancel']);
+    saved.push('ssh {host} sudo');
+    await expect(run()).rejects.toThrow(Canceled);
+    expect(ui.asked.join('\n')).toMatch(/Runs: ssh {host} sudo ss -K[^]*Connections: 30/);
+    expect(ensemble.batches).toEqual([]);
   });
 
   it('offers no way to act until the protected sessions are included', async () => {
