@@ -165,13 +165,11 @@ async function installHost() {
  * @returns {Promise<Window>}
  */
 async function browserWindow({ lifetime, folder, ...options }) {
-  const { startWorkbench } = await import('../test/tools/vscode/server.mjs');
+  const { startDemoWorkbench } = await import('./start/window.mjs');
   // VS Code leaves sockets behind, so put them in our folder. On macOS the paths would be too long.
   const temporary = { TMPDIR: folder, XDG_RUNTIME_DIR: folder };
-  const workbench = await startWorkbench({
+  const workbench = await startDemoWorkbench({
     ...options,
-    installedPath: PROJECT,
-    trusted: false,
     env: process.platform === 'linux' ? temporary : {},
   });
   lifetime.guard(workbench.pid);
@@ -189,8 +187,9 @@ async function desktopWindow() {
   const code = await findCode();
   return async ({ lifetime, ...options }) => {
     const { cleanEnvironment } = await import('../test/tools/vscode/server.mjs');
+    const { EXTENSIONS } = await import('./start/window.mjs');
     const env = cleanEnvironment();
-    const desktop = await startDesktop({ code, env, extensionPath: PROJECT, ...options });
+    const desktop = await startDesktop({ code, env, extensions: EXTENSIONS, ...options });
     lifetime.own(desktop.stop);
     return { address: 'in the window that opens', failed: desktop.failed };
   };

@@ -24,14 +24,14 @@ export async function findCode() {
 /**
  * @param {object} window
  * @param {string} window.code
- * @param {string} window.extensionPath
+ * @param {readonly string[]} window.extensions their folders
  * @param {string} window.workspace
  * @param {string} window.userDataDir a new folder, to isolate this instance from the user's own
  * @param {Record<string, unknown>} window.settings
  * @param {NodeJS.ProcessEnv} window.env
  * @returns {Promise<{ failed: Promise<never>, stop: () => Promise<void> }>}
  */
-export async function startDesktop({ code, extensionPath, workspace, userDataDir, settings, env }) {
+export async function startDesktop({ code, extensions, workspace, userDataDir, settings, env }) {
   await mkdir(join(userDataDir, 'User'), { recursive: true });
   await writeFile(join(userDataDir, 'User', 'settings.json'), JSON.stringify(settings, null, 2));
   const flags = ['--new-window', '--skip-release-notes'];
@@ -39,7 +39,7 @@ export async function startDesktop({ code, extensionPath, workspace, userDataDir
   const child = spawn(
     code,
     [
-      `--extensionDevelopmentPath=${extensionPath}`,
+      ...extensions.map((path) => `--extensionDevelopmentPath=${path}`),
       `--user-data-dir=${userDataDir}`,
       `--extensions-dir=${join(userDataDir, 'extensions')}`,
       ...flags,

@@ -1,12 +1,47 @@
 // @ts-check
-/** The workspace and settings for the demo window. */
+/** The demo window: its workspace, settings and extensions. */
 
-import { cp } from 'node:fs/promises';
+import { cp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { ensureHost } from '../../test/tools/vscode/install.mjs';
+import { startWorkbench } from '../../test/tools/vscode/server.mjs';
 
 const WORKSPACE = fileURLToPath(new URL('../../test/sample/workspace/', import.meta.url));
 const PLANS = fileURLToPath(new URL('../../test/sample/plans/', import.meta.url));
+const TRUST_PAGE = fileURLToPath(new URL('trust.html', import.meta.url));
+
+/** The product never connects unasked, so a second extension does that for the demo. */
+export const EXTENSIONS = ['../../', 'opener/'].map((path) =>
+  fileURLToPath(new URL(path, import.meta.url)),
+);
+
+/**
+ * Starts VS Code for the browser. Its URL leads through a page that trusts this workspace only.
+ * @param {import('../../test/tools/vscode/server.mjs').WorkbenchOptions} options
+ */
+export async function startDemoWorkbench(options) {
+  const server = await startWorkbench({
+    ...options,
+    extensionPath: [],
+    installedPaths: EXTENSIONS,
+    trusted: false,
+  });
+  // The page must have the workbench's origin, so it goes among VS Code's static files.
+  const name = `demo-${server.port}.html`;
+  const page = join((await ensureHost('newest')).serverMain, '../..', name);
+  const html = await readFile(TRUST_PAGE, 'utf8');
+  const folder = JSON.stringify(options.workspace).replaceAll('<', '\\u003c');
+  await writeFile(
+    page,
+    html.replace("'FOLDER'", () => folder),
+  );
+  const { origin, searchParams } = new URL(server.url);
+  const stop = async () => {
+    await Promise.all([server.stop(), rm(page, { force: true })]);
+  };
+  return { ...server, url: `${origin}/static/${name}?tkn=${searchParams.get('tkn')}`, stop };
+}
 
 /**
  * Copies the demo workspace and two sample plans, so that plans written in it don't end up in the repository.
@@ -23,7 +58,7 @@ export async function copyWorkspace(parent) {
 }
 
 /**
- * Returns user settings that define the sample connection. It doesn't connect automatically.
+ * Returns user settings that define the sample connection.
  * @param {{ connectString: string, adminPort?: number }} server
  * @returns {Record<string, unknown>}
  */
@@ -35,8 +70,7 @@ export function userSettings({ connectString, adminPort }) {
     'breadcrumbs.enabled': true,
     'workbench.startupEditor': 'readme',
     'workbench.editorAssociations': { '*.md': 'vscode.markdown.preview.editor' },
-    // Folders still open in Restricted Mode until trusted, which the status bar shows.
+    // Other folders open in Restricted Mode, which a banner says.
     'security.workspace.trust.startupPrompt': 'never',
-    'security.workspace.trust.banner': 'never',
   };
 }

@@ -36,6 +36,7 @@ export const UI_FEATURES = [
     'restored',
     'ring',
     'rollout',
+    'sample',
     'subtrees',
     'terminal',
     'tree',

@@ -20,19 +20,28 @@ export async function installPackage(host, dataDir, vsix) {
 }
 
 /**
- * Registers a folder as an installed extension. Unlike a development extension, it needs no URL
+ * Registers folders as installed extensions. Unlike development extensions, they need no URL
  * payload and no smoke-test driver, which would suppress notifications.
  * @param {string} dataDir
- * @param {string} extensionPath
+ * @param {readonly string[]} paths
  */
-export async function placeExtension(dataDir, extensionPath) {
+export async function placeExtensions(dataDir, paths) {
+  const folder = join(dataDir, 'extensions');
+  await mkdir(folder, { recursive: true });
+  const entries = await Promise.all(paths.map((path) => linkExtension(folder, path)));
+  await writeFile(join(folder, 'extensions.json'), JSON.stringify(entries));
+}
+
+/**
+ * @param {string} folder
+ * @param {string} extensionPath
+ * @returns the extension's entry in `extensions.json`
+ */
+async function linkExtension(folder, extensionPath) {
   const manifest = JSON.parse(await readFile(join(extensionPath, 'package.json'), 'utf8'));
   const { publisher, name, version } = manifest;
-  const folder = join(dataDir, 'extensions');
   const relativeLocation = `${publisher}.${name}-${version}`;
-  await mkdir(folder, { recursive: true });
   await symlink(extensionPath.replace(/[/\\]$/, ''), join(folder, relativeLocation), 'dir');
   const location = { $mid: 1, path: join(folder, relativeLocation), scheme: 'file' };
-  const entry = { identifier: { id: `${publisher}.${name}` }, version, location, relativeLocation };
-  await writeFile(join(folder, 'extensions.json'), JSON.stringify([entry]));
+  return { identifier: { id: `${publisher}.${name}` }, version, location, relativeLocation };
 }

@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { killGroup, killOnExit } from './group.mjs';
 import { ensureHost } from './install.mjs';
-import { installPackage, placeExtension } from './package.mjs';
+import { installPackage, placeExtensions } from './package.mjs';
 import { CLEAN_WINDOW } from './settings.mjs';
 import { workbenchUrl } from './url.mjs';
 import { HOSTS } from './versions.mjs';
@@ -32,7 +32,7 @@ const NO_GALLERY = { EXTENSIONS_GALLERY: '{"serviceUrl":""}' };
  * @typedef {object} WorkbenchOptions
  * @property {import('./versions.mjs').HostName} [version] defaults to newest
  * @property {string | readonly string[]} [extensionPath] folders of extensions under development
- * @property {string} [installedPath] a folder to register as an installed extension
+ * @property {readonly string[]} [installedPaths] folders to register as installed extensions
  * @property {string} [vsix] a packaged extension to install first
  * @property {string} [workspace] a folder or a `.code-workspace` file; omit for an empty window
  * @property {Record<string, unknown>} [settings] user settings on top of {@link CLEAN_WINDOW}
@@ -70,12 +70,12 @@ export async function startWorkbench(options) {
   const settings = { ...CLEAN_WINDOW, ...options.settings };
   await writeFile(join(userFolder, 'settings.json'), JSON.stringify(settings, null, 2));
   if (options.vsix) await installPackage(host, dataDir, options.vsix);
-  if (options.installedPath) await placeExtension(dataDir, options.installedPath);
+  if (options.installedPaths) await placeExtensions(dataDir, options.installedPaths);
 
   const args = [host.serverMain, ...flags(dataDir, options)];
   // This flag lets a release build of VS Code load a development extension, but hides
   // notifications.
-  if (HOSTS[name].smokeTestDriver && !options.installedPath)
+  if (HOSTS[name].smokeTestDriver && !options.installedPaths)
     args.push('--enable-smoke-test-driver');
   const child = spawn(host.node, args, {
     detached: true, // its own process group, so the extension host is killed with it

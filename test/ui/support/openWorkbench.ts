@@ -38,6 +38,8 @@ export interface OpenOptions {
   readonly extensionPath?: string;
   /** Path of a packaged extension to test instead of `extensionPath`. */
   readonly vsix?: string;
+  /** Starts VS Code in another way than for tests. */
+  readonly start?: typeof startWorkbench;
   /** Extra environment variables for the extension host. */
   readonly env?: Readonly<Record<string, string>>;
   readonly viewport?: { readonly width: number; readonly height: number };
@@ -70,7 +72,7 @@ export async function openWorkbench(options: OpenOptions = {}): Promise<Workbenc
   };
   try {
     const workspace = options.workspace ?? (await makeWorkspace(folder));
-    const server = await startWorkbench({
+    const server = await (options.start ?? startWorkbench)({
       version,
       ...(options.vsix ? { vsix: options.vsix } : { extensionPath }),
       workspace,

@@ -1,0 +1,39 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { startSandbox } from '../../../scripts/start/program.mjs';
+import { copyWorkspace, startDemoWorkbench, userSettings } from '../../../scripts/start/window.mjs';
+import { openWorkbench, type OpenOptions } from './openWorkbench';
+import type { Workbench } from './workbench';
+
+export interface Sample {
+  readonly workbench: Workbench;
+  readonly connectString: string;
+  close(): Promise<void>;
+}
+
+/** Opens what `npm start` opens, and waits until the tree shows the inventory service. */
+export async function openSample(options: OpenOptions & { churn: boolean }): Promise<Sample> {
+  const folder = await mkdtemp(join(tmpdir(), 'zkw-sample-'));
+  const sandbox = await startSandbox(options.churn);
+  let workbench: Workbench | undefined;
+  const close = async (): Promise<void> => {
+    await workbench?.close();
+    await Promise.all([sandbox.stop(), rm(folder, { recursive: true, force: true })]);
+  };
+  try {
+    workbench = await openWorkbench({
+      ...options,
+      version: 'newest',
+      start: startDemoWorkbench,
+      workspace: await copyWorkspace(folder),
+      settings: { ...userSettings(sandbox), ...options.settings },
+    });
+    await workbench.sideBar.root.getByText('inventory-1').first().waitFor({ timeout: 60_000 });
+    return { workbench, connectString: sandbox.connectString, close };
+  } catch (error) {
+    await workbench?.screenshot('failed-sample');
+    await close();
+    throw error;
+  }
+}
