@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { useState } from 'preact/hooks';
 import { formatCount } from '../../src/domain/common/numbers';
-import { formatRatio } from '../../src/domain/rings/placement/loadLevel';
-import type { RingComparison, RingStrategy } from '../../src/protocol/ring';
+import { formatRatio, sharePercent } from '../../src/domain/rings/placement/loadLevel';
+import type { Strategy } from '../../src/domain/rings/placement/strategies';
+import type { RingComparison } from '../../src/protocol/ring';
 import { Button, Table, type TableColumn } from '../shared/components';
 import { useRing } from './context';
-import { sharePercent } from './distribution';
 
 /** Compares all placement strategies on the same servers and keys, with the what-if applied. */
 export function ComparePanel() {
@@ -36,15 +36,15 @@ function Strategies({ comparison }: { readonly comparison: RingComparison }) {
   const { snapshot } = useRing();
   const { strategies, keys, leaver } = comparison;
   const current = snapshot.placementAfter?.preset ?? snapshot.preset;
-  const rank = ({ id, problem, maxOverMean }: RingStrategy): number =>
-    id === current ? 0 : problem === undefined ? maxOverMean : Number.MAX_VALUE;
-  const describe = ({ id, title, program, options, use, problem }: RingStrategy) => {
-    const uses = {
-      policy: l10n.t('per request'),
-      comparison: l10n.t('for comparison only'),
-      placement: '',
-    };
-    const notes = [program, options, id === current ? l10n.t('selected') : uses[use], problem];
+  const rank = ({ preset, problem, balance }: Strategy): number =>
+    preset.id === current ? 0 : problem === undefined ? balance.maxOverMean : Number.MAX_VALUE;
+  const describe = ({ preset, options = {}, problem }: Strategy) => {
+    const { id, title, program, comparisonOnly, policy } = preset;
+    const use = comparisonOnly ? l10n.t('for comparison only') : policy && l10n.t('per request');
+    const chosen = Object.entries(options)
+      .filter(([, value]) => value !== '' && value !== false)
+      .map(([name, value]) => `${name} ${String(value)}`);
+    const notes = [program, chosen.join(', '), id === current ? l10n.t('selected') : use, problem];
     return (
       <>
         <div class="title">{title}</div>
@@ -52,10 +52,7 @@ function Strategies({ comparison }: { readonly comparison: RingComparison }) {
       </>
     );
   };
-  const column = (
-    title: string,
-    cell: (row: RingStrategy) => string,
-  ): TableColumn<RingStrategy> => ({
+  const column = (title: string, cell: (row: Strategy) => string): TableColumn<Strategy> => ({
     title,
     kind: 'number',
     cell: (row) => row.problem === undefined && cell(row),
@@ -75,9 +72,9 @@ function Strategies({ comparison }: { readonly comparison: RingComparison }) {
         rows={[...strategies].sort((a, b) => rank(a) - rank(b))}
         columns={[
           { title: l10n.t('Strategy'), kind: 'text', cell: describe },
-          column(l10n.t('Most loaded'), (row) => formatRatio(row.maxOverMean)),
+          column(l10n.t('Most loaded'), (row) => formatRatio(row.balance.maxOverMean)),
           column(l10n.t('Moves if you switch'), (row) =>
-            moves(row.id === current ? undefined : row.switchMoves),
+            moves(row.preset.id === current ? undefined : row.switchMoves),
           ),
           column(l10n.t('Moves when one joins'), (row) => moves(row.joinMoves)),
           column(l10n.t('Moves when {0} leaves', leaver), (row) => moves(row.leaveMoves)),

@@ -18,7 +18,7 @@ export interface RingPageState {
   readonly parts: Distribution;
   /** The text in the key field. */
   readonly key: string;
-  readonly trace: Pick<RingKeys, 'typed' | 'samples'>;
+  readonly trace: Pick<RingKeys, 'typed' | 'example'>;
   readonly keyList: RingKeyList | undefined;
   readonly summary: KeySummary | undefined;
   readonly keyRows: RowPage | undefined;
@@ -42,10 +42,10 @@ export function useRing(): RingPageState {
   return ring;
 }
 
-/** Returns the typed key or, until there is one, an example: if possible, one that the what-if moves. */
+/** Returns the typed key or, until there is one, an example. */
 export function useShownKey(): RingTypedKey | undefined {
-  const { typed, samples } = useRing().trace;
-  return typed ?? samples.find(({ movesTo }) => movesTo !== undefined) ?? samples[0];
+  const { typed, example } = useRing().trace;
+  return typed ?? example;
 }
 
 /**

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { formatTime } from '../../src/domain/common/time';
+import { sharePercent } from '../../src/domain/rings/placement/loadLevel';
 import type { RingEvent } from '../../src/protocol/ring';
 import { Disclosure } from '../shared/components';
 import { useRing, useShownKey } from './context';
 import { PlacementOptions } from './controls';
-import { sharePercent } from './distribution';
 
 /** Where the placement comes from, its options, the key's steps, and the membership changes. */
 export function PlacementDetails() {

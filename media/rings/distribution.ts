@@ -1,16 +1,12 @@
 import { sum } from 'd3';
-import { percent } from '../../src/domain/common/numbers';
-import { levelOf, ratioOf, type LoadLevel } from '../../src/domain/rings/placement/loadLevel';
+import { levelOf, type LoadLevel, ratioOf } from '../../src/domain/rings/placement/loadLevel';
 import type { RingServer, RingSnapshot } from '../../src/protocol/ring';
 import { shortenNames } from './labels';
 import type { KeySummary } from './placerMessages';
-import { toCssColor, type ColorIndexes } from './serverColors';
+import { type ColorIndexes, toCssColor } from './serverColors';
 
 /** Marks a level without relying on color. */
 export const LEVEL_MARKS = { over: '▲', fair: '', under: '▼' } as const;
-
-/** Formats a fraction with two significant digits, or three where rounding could suggest 100%. */
-export const sharePercent = (share: number): string => percent(share, share > 0.99 ? 3 : 2);
 
 /** A server's share as shown in the chart and tables. Shares are fractions of the total, 0 to 1. */
 export interface ServerShare {

@@ -3,7 +3,7 @@ import { decodeLeniently } from '../../src/domain/common/textCoding';
 import { expandPattern } from '../../src/domain/rings/keyPattern';
 import { zipf } from '../../src/domain/rings/placement/balance';
 import { createPlacement } from '../../src/domain/rings/placement/createPlacement';
-import type { Placement } from '../../src/domain/rings/placement/types';
+import type { Placement } from '../../src/domain/rings/placement/placement';
 import { displayName } from '../../src/domain/znodes/displayName';
 import type { RingKeyList, RingPlacementInput } from '../../src/protocol/ring';
 import type { KeyRow, KeySummary, PlaceInput, RowPage, RowQuery } from './placerMessages';

@@ -1,4 +1,7 @@
 import '../shared/language';
+import '../shared/page.css';
+import './picture.css';
+import './ring.css';
 import { render } from 'preact';
 import type { RingChoices } from '../../src/domain/rings/choices';
 import type { FromRingPage, RingSnapshot, ToRingPage } from '../../src/protocol/ring';
@@ -8,10 +11,7 @@ import { computeDistribution, type Distribution } from './distribution';
 import { RingPage } from './page';
 import { Placer } from './placer';
 import { saveImage } from './saveImage';
-import { assignColors, definePalette, type ColorIndexes } from './serverColors';
-import '../shared/page.css';
-import './picture.css';
-import './ring.css';
+import { assignColors, type ColorIndexes, definePalette } from './serverColors';
 
 /** Webview state that survives a window reload. */
 interface SavedState {
@@ -49,7 +49,7 @@ const placer = new Placer({
 
 let state: Omit<RingPageState, 'snapshot' | 'parts' | 'selected' | 'pointed'> = {
   key: saved?.typed ?? '',
-  trace: { typed: undefined, samples: [] },
+  trace: { typed: undefined, example: undefined },
   keyList: undefined,
   summary: undefined,
   keyRows: undefined,

@@ -1,4 +1,4 @@
-import type { RingKey, RingKeyList, RingPlacementInput } from '../../src/protocol/ring';
+import type { RingKeyList, RingPlacementInput } from '../../src/protocol/ring';
 
 /** A request for a page of the key table. */
 export interface RowQuery {
@@ -19,9 +19,18 @@ export interface RowPage {
   readonly matching: number;
 }
 
-export interface KeyRow extends RingKey {
+export interface KeyRow {
   /** The key's index in the list. */
   readonly index: number;
+  readonly key: string;
+  readonly hash: string;
+  /** Index into `servers`, or -1 if the key has no owner. */
+  readonly owner: number;
+  readonly answer: string;
+  /** The other servers that hold a replica of the key, with the what-if applied. */
+  readonly replicas: readonly number[];
+  /** The key's new owner, if the what-if moves it. */
+  readonly movesTo?: number;
 }
 
 /** The distribution of all keys. Counts and loads are indexed like the snapshot's `servers`. */

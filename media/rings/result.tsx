@@ -1,9 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { formatRatio } from '../../src/domain/rings/placement/loadLevel';
+import { formatRatio, sharePercent } from '../../src/domain/rings/placement/loadLevel';
 import { describeModulo, describeMovement } from '../../src/domain/rings/placement/movementCauses';
 import { Button } from '../shared/components';
 import { useRing } from './context';
-import { sharePercent } from './distribution';
 import { summarizeRing } from './summary';
 
 /** Names the most loaded server or, with a what-if, says how much moves and why. */

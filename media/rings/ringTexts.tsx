@@ -1,7 +1,8 @@
 import { sumOf } from '../../src/domain/common/arithmetic';
+import { sharePercent } from '../../src/domain/rings/placement/loadLevel';
 import { shorten } from '../../src/domain/znodes/displayName';
 import type { Arc } from './arcs';
-import { sharePercent, type Distribution } from './distribution';
+import type { Distribution } from './distribution';
 import type { ChartSummary } from './summary';
 
 /** Pixels to add to the body's font size. Must match page.css. */

@@ -6,11 +6,12 @@ import {
   FAIR_RANGE,
   formatRatio,
   ratioOf,
+  sharePercent,
 } from '../../src/domain/rings/placement/loadLevel';
 import type { RingServer } from '../../src/protocol/ring';
 import type { TableColumn } from '../shared/components';
 import type { RingPageState } from './context';
-import { sharePercent, LEVEL_MARKS, type ServerShare } from './distribution';
+import { LEVEL_MARKS, type ServerShare } from './distribution';
 
 export interface ServerColumn extends TableColumn<ServerShare> {
   readonly title: string;

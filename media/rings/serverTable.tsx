@@ -1,11 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { ascending, descending, max } from 'd3';
 import { useLayoutEffect, useState } from 'preact/hooks';
+import { sharePercent } from '../../src/domain/rings/placement/loadLevel';
 import { shorten } from '../../src/domain/znodes/displayName';
 import { Bar, Button, type TableColumn } from '../shared/components';
 import { openSections } from '../shared/host';
 import { useRing, useWhatIf } from './context';
-import { sharePercent, type ServerShare } from './distribution';
+import type { ServerShare } from './distribution';
 import { LoadProfile } from './loadProfile';
 import { createServerColumns, type ServerColumn } from './serverColumns';
 import { useRowWindow, VirtualTable, VISIBLE_ROWS } from './virtualTable';

@@ -3,16 +3,14 @@ import { sum } from 'd3';
 import { formatCount } from '../../src/domain/common/numbers';
 import { describeLeader } from '../../src/domain/rings/descriptions';
 import { imbalanceQuantile } from '../../src/domain/rings/placement/balance';
-import { describeLevel, formatRatio } from '../../src/domain/rings/placement/loadLevel';
+import {
+  describeLevel,
+  formatRatio,
+  sharePercent,
+} from '../../src/domain/rings/placement/loadLevel';
 import type { Warning } from '../../src/domain/rings/placement/types';
 import type { RingAfter, RingSnapshot, RingTypedKey } from '../../src/protocol/ring';
-import {
-  sharePercent,
-  LEVEL_MARKS,
-  whatIfWeight,
-  type ServerShare,
-  type Distribution,
-} from './distribution';
+import { type Distribution, LEVEL_MARKS, type ServerShare, whatIfWeight } from './distribution';
 import type { KeySummary } from './placerMessages';
 
 /** The summary in the center of the ring chart, plus the same content as a sentence. */

@@ -120,21 +120,11 @@ export function createChips(whatIf: WhatIf, snapshot: RingSnapshot): Chip[] {
 }
 
 /** Keeps the what-if's server changes and drops its placement changes. */
-export function withoutPlacementChanges({
-  removed,
-  added,
-  drained,
-  weights,
-  lostZones,
-}: WhatIf): WhatIf {
-  return {
-    removed,
-    added,
-    ...(drained && { drained }),
-    ...(weights && { weights }),
-    ...(lostZones && { lostZones }),
-  };
-}
+export const withoutPlacementChanges = ({
+  preset: _preset,
+  options: _options,
+  ...rest
+}: WhatIf): WhatIf => rest;
 
 /** Appends a server or zone to one of the lists, unless it is already there. */
 export function withItem(

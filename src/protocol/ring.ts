@@ -9,6 +9,7 @@ import type { MembershipKind } from '../domain/rings/discovery/kinds';
 import type { ShardDetails } from '../domain/rings/discovery/member';
 import type { ExplainedMovement } from '../domain/rings/placement/movementCauses';
 import type { Neighborhood } from '../domain/rings/placement/neighborhood';
+import type { Strategy } from '../domain/rings/placement/strategies';
 import type {
   Assignment,
   KeyKind,
@@ -161,18 +162,6 @@ export interface RingSnapshot {
   readonly events: readonly RingEvent[];
 }
 
-export interface RingKey {
-  readonly key: string;
-  readonly hash: string;
-  /** Index into `servers`, or -1 if the key has no owner. */
-  readonly owner: number;
-  readonly answer: string;
-  /** The other servers that hold a replica of the key, with the what-if applied. */
-  readonly replicas: readonly number[];
-  /** The key's new owner, if the what-if moves it. */
-  readonly movesTo?: number;
-}
-
 /** The placement of the typed key, with an explanation. Servers are indexes into `servers`. */
 export interface RingTypedKey {
   readonly key: string;
@@ -193,23 +182,18 @@ export interface RingTypedKey {
   readonly neighborhood?: Neighborhood;
 }
 
-/** `text` is the raw key; `key` is its display form. */
-export type RingSampleKey = RingTypedKey & { readonly text: string };
-
 /** The placement of the typed key. `typed` is undefined if there is no key or no placement. */
 export interface RingKeys {
   readonly type: 'keys';
   readonly version: number;
   readonly typed: RingTypedKey | undefined;
-  /** A few example keys to show until the user types one. */
-  readonly samples: readonly RingSampleKey[];
+  /** A key to show until the user types one. */
+  readonly example: RingTypedKey | undefined;
 }
 
 /** The list of keys, sent whenever it changes, so the webview can place them on its own. */
 export interface RingKeyList {
   readonly type: 'keyList';
-  /** Incremented for each list. */
-  readonly id: number;
   /** Describes the source of the keys, or '' if there is none. */
   readonly label: string;
   /** An error or truncation notice, or '' if all keys were loaded. */
@@ -259,46 +243,13 @@ export type FromRingPage =
   | { readonly type: 'compare' }
   /** The host asks what to export. */
   | { readonly type: 'export' }
-  /** The host prompts for the format and location. */
-  | { readonly type: 'save'; readonly what: 'ring' | 'placement' | 'moves' | 'pool' }
   | { readonly type: 'image'; readonly format: 'svg' | 'png'; readonly bytes: Uint8Array };
-
-/** One row of the comparison: a strategy evaluated on the ring's servers and keys. */
-export interface RingStrategy {
-  /** The preset's ID. */
-  readonly id: string;
-  readonly program: string;
-  readonly title: string;
-  /** `comparison` marks a strategy that is only a baseline and isn't used in practice. */
-  readonly use: 'placement' | 'policy' | 'comparison';
-  /**
-   * The largest share divided by the mean. Based on the keys, or on the hash space if there are
-   * none.
-   */
-  readonly maxOverMean: number;
-  /** The effective options, formatted for display. */
-  readonly options: string;
-  /**
-   * The fraction that moves when switching from the current placement. Absent if keys have no fixed
-   * owner.
-   */
-  readonly switchMoves?: number;
-  /**
-   * The fraction that moves when one server joins or leaves. Absent if keys have no fixed owner.
-   */
-  readonly joinMoves?: number;
-  readonly leaveMoves?: number;
-  /** Time complexity of a lookup for n servers. */
-  readonly lookupCost: '1' | 'log n' | 'n';
-  /** Why the strategy can't be used with these servers. If set, the numbers are 0. */
-  readonly problem?: string;
-}
 
 export interface RingComparison {
   readonly type: 'comparison';
   /** Version of the snapshot that this comparison belongs to. */
   readonly version: number;
-  readonly strategies: readonly RingStrategy[];
+  readonly strategies: readonly Strategy[];
   /** Display name of the server that is removed for `leaveMoves`. */
   readonly leaver: string;
   /** The number of keys placed, or 0 if the shares refer to the hash space. */

@@ -102,14 +102,10 @@ try {
     ]);
   }
   const changes = await measure('placementChanges.mjs', [bundle]);
-  console.log(`\n1,000 servers of 160 points, 1,000,000 keys, ${load()}`);
+  console.log(`\n1,000 servers of 160 points, ${load()}`);
   printGoals([
     { what: 'one server added, ms', value: changes.addServerMs, goal: 2 },
     { what: 'one server removed, ms', value: changes.removeServerMs },
-    { what: 'keys hashed and sorted once, ms', value: changes.hashKeysMs },
-    { what: 'hashed keys placed, ms', value: changes.sweepMs },
-    { what: 'what if: server added and hashed keys placed, ms', value: changes.whatIfMs, goal: 20 },
-    { what: 'keys that move', value: changes.whatIfMoved },
   ]);
   console.log(`\ngrowth, ${load()}\n${header('servers')}`);
   for (const servers of SIZES) {

@@ -4,14 +4,16 @@ import { UserError } from '../../base/userError';
 import { formatCount } from '../../domain/common/numbers';
 import { toUtf8Stream } from '../../domain/common/textFile';
 import { describeRefusedKey } from '../../domain/rings/placement/keyKinds';
-import { type KeyEncoding, parseKey } from '../../domain/rings/placement/keyText';
-import type { Placement } from '../../domain/rings/placement/types';
-import { type OptionValues, UsageError } from '../shared/command';
+import type { Placement } from '../../domain/rings/placement/placement';
+import type { OptionValues } from '../shared/command';
 import { describeReadError } from '../shared/fileError';
 import { printError, printSummary } from '../shared/output';
 import { progress } from '../shared/progress';
 
-const ENCODINGS = ['utf8', 'utf16le', 'hex', 'base64'] as const satisfies KeyEncoding[];
+const ENCODINGS = ['utf8', 'utf16le', 'hex', 'base64'] as const;
+
+/** The encoding that converts a key's text to the bytes that are hashed. */
+export type KeyEncoding = (typeof ENCODINGS)[number];
 
 export const KEY_OPTIONS = {
   keys: {
@@ -32,11 +34,16 @@ export const KEY_OPTIONS = {
 /** The parsed values of `KEY_OPTIONS` and `--json`. */
 export type KeyValues = OptionValues<typeof KEY_OPTIONS> & { readonly json: boolean };
 
-/** Converts a key given on the command line to bytes. */
-export function parseKeyArgument(text: string, encoding: KeyEncoding): Uint8Array {
-  const bytes = parseKey(text, encoding);
-  if (Array.isArray(bytes)) throw new UsageError(bytes[0]?.message ?? l10n.t('not a valid key'));
-  return bytes;
+/** Converts a key to bytes, or says why it is invalid. Whitespace in hex and base64 is ignored. */
+export function parseKey(text: string, encoding: KeyEncoding): Uint8Array | string {
+  const digits = text.replace(/\s+/g, '');
+  if (encoding === 'hex' && !/^(?:[0-9a-f]{2})*$/i.test(digits)) {
+    return l10n.t('Not hexadecimal: write two digits 0-9 or a-f for each byte.');
+  }
+  if (encoding === 'base64' && (/^([\w+/-]*)={0,2}$/.exec(digits)?.[1]?.length ?? 1) % 4 === 1) {
+    return l10n.t('Not base64: use A-Z, a-z, 0-9, + and /, with = only at the end.');
+  }
+  return Buffer.from(encoding === 'hex' || encoding === 'base64' ? digits : text, encoding);
 }
 
 export interface KeyFileReader {
@@ -60,7 +67,7 @@ export async function readKeys(
 ): Promise<void> {
   const onLine = (line: Uint8Array, number: number): void => {
     const key = encoding === 'utf8' ? line : parseKey(Buffer.from(line).toString('utf8'), encoding);
-    if (Array.isArray(key)) throw keyError(number, key[0]?.message ?? l10n.t('not a valid key'));
+    if (typeof key === 'string') throw keyError(number, key);
     for (const placement of placements) {
       if (!placement.accepts(key)) throw keyError(number, describeRefusedKey(placement));
     }

@@ -5,8 +5,8 @@ import { matchServers } from '../../domain/rings/placement/matchServers';
 import { listComparedNames } from '../../domain/rings/placement/members';
 import {
   findKeyChange,
-  isSameOwner,
   groupMovementByServer,
+  isSameOwner,
   type ServerMovement,
 } from '../../domain/rings/placement/movement';
 import {
@@ -15,7 +15,7 @@ import {
   type ExplainedMovement,
   explainMovement,
 } from '../../domain/rings/placement/movementCauses';
-import type { Placement } from '../../domain/rings/placement/types';
+import type { Placement } from '../../domain/rings/placement/placement';
 import { defineCommand, EXIT, JSON_OPTION, UsageError } from '../shared/command';
 import { ByteWriter, printError, singleLine, write } from '../shared/output';
 import { KEY_OPTIONS, type KeyValues, readKeys } from './keys';

@@ -1,10 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { describeRefusedKey } from '../../domain/rings/placement/keyKinds';
 import { nameIn } from '../../domain/rings/placement/members';
-import type { Explanation, Placement } from '../../domain/rings/placement/types';
+import type { Placement } from '../../domain/rings/placement/placement';
+import type { Explanation } from '../../domain/rings/placement/types';
 import { defineCommand, EXIT, JSON_LINES_OPTION, UsageError } from '../shared/command';
 import { ByteWriter, write } from '../shared/output';
-import { KEY_OPTIONS, type KeyValues, parseKeyArgument, readKeys } from './keys';
+import { KEY_OPTIONS, type KeyValues, parseKey, readKeys } from './keys';
 import { PLACEMENT_OPTIONS, PLACEMENT_USAGE, resolvePlacement } from './placementOptions';
 
 export const command = defineCommand({
@@ -72,7 +73,8 @@ async function explainKey(
   key: string,
   { 'key-encoding': encoding, json }: KeyValues,
 ): Promise<void> {
-  const bytes = parseKeyArgument(key, encoding);
+  const bytes = parseKey(key, encoding);
+  if (typeof bytes === 'string') throw new UsageError(bytes);
   if (!placement.accepts(bytes)) throw new UsageError(describeRefusedKey(placement));
   const explanation = placement.explain(bytes);
   const text = json

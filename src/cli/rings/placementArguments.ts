@@ -6,14 +6,9 @@ import { isProblems, joinMessages, type Problem } from '../../domain/common/prob
 import { decodeTextFile } from '../../domain/common/textFile';
 import { parseServerList } from '../../domain/rings/parseChoices';
 import { createPlacement } from '../../domain/rings/placement/createPlacement';
+import type { Placement } from '../../domain/rings/placement/placement';
 import { findPreset } from '../../domain/rings/placement/presets';
-import type {
-  Options,
-  OptionValue,
-  Placement,
-  Preset,
-  Server,
-} from '../../domain/rings/placement/types';
+import type { Options, OptionValue, Preset, Server } from '../../domain/rings/placement/types';
 import { UsageError } from '../shared/command';
 import { describeReadError } from '../shared/fileError';
 

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { Placement } from '../../domain/rings/placement/types';
+import type { Placement } from '../../domain/rings/placement/placement';
 import { type OptionValues, UsageError } from '../shared/command';
 import { printError } from '../shared/output';
 import { loadPlacement, SERVERS_OPTION } from './placementArguments';

@@ -4,7 +4,7 @@ import { messageOf } from '../../base/assert';
 import { UserError } from '../../base/userError';
 import { decodeTextFileLeniently } from '../../domain/common/textFile';
 import { createPlacement } from '../../domain/rings/placement/createPlacement';
-import type { Placement } from '../../domain/rings/placement/types';
+import type { Placement } from '../../domain/rings/placement/placement';
 import type { NoRing, Pool, PoolLocation } from '../../domain/rings/proxies/pool';
 import { readPools } from '../../domain/rings/proxies/readPools';
 import { UsageError } from '../shared/command';

@@ -2,24 +2,23 @@ import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/userError';
 import { sum } from '../../domain/common/arithmetic';
 import {
+  type Balance,
   computeBalance,
   fairShares,
   imbalanceQuantile,
-  type Balance,
 } from '../../domain/rings/placement/balance';
-import type { KeyEncoding } from '../../domain/rings/placement/keyText';
 import {
   describeLevel,
   formatRatio,
   levelOf,
-  ratioOf,
   type LoadLevel,
+  ratioOf,
 } from '../../domain/rings/placement/loadLevel';
 import { nameIn } from '../../domain/rings/placement/members';
-import type { Placement } from '../../domain/rings/placement/types';
+import type { Placement } from '../../domain/rings/placement/placement';
 import { defineCommand, EXIT, JSON_OPTION } from '../shared/command';
 import { write } from '../shared/output';
-import { KEY_OPTIONS, type KeyValues, readKeys } from './keys';
+import { KEY_OPTIONS, type KeyEncoding, type KeyValues, readKeys } from './keys';
 import { PLACEMENT_OPTIONS, PLACEMENT_USAGE, resolvePlacement } from './placementOptions';
 
 export const command = defineCommand({
@@ -63,8 +62,8 @@ async function printShares(
       ...judge(loads[i] ?? 0, weights[i] ?? 0),
     })),
     ...(counts && { keysWithoutServer: counts.at(-1) ?? 0 }),
-    shares: liveBalance(shares, weights),
-    ...(counts && { keys: liveBalance(counts, weights) }),
+    shares: computeBalance(shares, weights),
+    ...(counts && { keys: computeBalance(counts.subarray(0, -1), weights) }),
     planningQuantile: planningQuantile(placement, weights),
   };
   await write(json ? `${JSON.stringify(report, null, 2)}\n` : formatTable(report));
@@ -98,15 +97,6 @@ async function countKeys(
     },
   });
   return counts;
-}
-
-/** Computes the balance across live servers only, since the others would skew the mean. */
-function liveBalance(loads: Float64Array, weights: readonly number[]): Balance {
-  const live = [...weights.keys()].filter((i) => weights[i] !== 0);
-  return computeBalance(
-    live.map((i) => loads[i] ?? 0),
-    live.map((i) => weights[i] ?? 0),
-  );
 }
 
 /**

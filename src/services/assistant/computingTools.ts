@@ -10,8 +10,8 @@ import { parseServerList } from '../../domain/rings/parseChoices';
 import { createPlacement } from '../../domain/rings/placement/createPlacement';
 import { nameAt } from '../../domain/rings/placement/members';
 import { computeMovement } from '../../domain/rings/placement/movement';
+import type { Placement } from '../../domain/rings/placement/placement';
 import { findDefinition, presets } from '../../domain/rings/placement/presets';
-import type { Placement } from '../../domain/rings/placement/types';
 import type { ToolInput } from './tool';
 
 const MAX_KEYS = 1_000;

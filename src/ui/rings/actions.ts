@@ -12,8 +12,8 @@ import { saveFile } from '../shared/host/saveFile';
 import type { PickItem, Prompter } from '../shared/prompts/prompter';
 import type { Services } from '../shared/services';
 import { plainText } from '../shared/text/plainText';
-import { withSetting } from './choices';
-import type { RingAction, RingController } from './controller';
+import { type RingAction, withSetting } from './choices';
+import type { RingController } from './controller';
 import { createPause, type ExportFormat, exportMoves, exportPlacement } from './exports';
 import type { RingFolder } from './folder';
 import { toKeyAccess } from './keySource';
@@ -48,20 +48,18 @@ export class RingActions {
       case 'editServers':
         return this.editServers(ring);
       case 'export':
-        return chooseExport(ring, this.context.ui);
+        return this.export(ring);
       case 'image':
         return this.saveImage(action.format, action.bytes);
-      case 'save':
-        switch (action.what) {
-          case 'ring':
-            return this.saveRing(ring);
-          case 'pool':
-            return this.previewPool(ring);
-          case 'placement':
-          case 'moves':
-            return this.saveTable(action.what, ring);
-        }
     }
+  }
+
+  private async export(ring: RingController): Promise<void> {
+    const what = await chooseExport(ring, this.context.ui);
+    if (what === 'ring') await this.saveRing(ring);
+    else if (what === 'pool') await this.previewPool(ring);
+    else if (what === 'placement' || what === 'moves') await this.saveTable(what, ring);
+    else ring.requestImage(what);
   }
 
   private async chooseKeys(from: 'editor' | 'file' | 'znode', ring: RingController): Promise<void> {
@@ -169,8 +167,8 @@ function saveAs(
 
 type ExportKind = 'ring' | 'placement' | 'moves' | 'pool' | 'png' | 'svg' | 'copy';
 
-/** Offers the exports that apply to the ring's current state and starts one. */
-async function chooseExport(ring: RingController, ui: Pick<Prompter, 'pick'>): Promise<void> {
+/** Offers the exports that apply to the ring's current state. */
+function chooseExport(ring: RingController, ui: Pick<Prompter, 'pick'>): Promise<ExportKind> {
   const { result } = ring.shown;
   const program = result && poolProgramOf((result.after ?? result.now).preset.id);
   const items: PickItem<ExportKind>[] = [];
@@ -185,13 +183,11 @@ async function chooseExport(ring: RingController, ui: Pick<Prompter, 'pick'>): P
   }
   if (program) offer('pool', 'gear', l10n.t('Pool configuration'), program);
   if (!ring.isFile) offer('ring', 'json', l10n.t('Ring file'), '*.zkring.json');
-  const what = await ui.pick({
+  return ui.pick({
     title: l10n.t('Export Ring'),
     placeholder: result?.after
       ? l10n.t('Choose what to export, with the what-if applied')
       : l10n.t('Choose what to export'),
     items,
   });
-  if (what === 'png' || what === 'svg' || what === 'copy') ring.requestImage(what);
-  else ring.receive({ type: 'save', what });
 }

@@ -23,19 +23,16 @@ export type RingHostServices = Pick<
   'sessions' | 'connections' | 'extensionUri' | 'ui' | 'rings' | 'log'
 >;
 
-export interface RingContext {
-  /** The folder that the ring's file paths are relative to. */
-  readonly folder: RingFolder;
-  /** Persists the user's settings. Set only if the ring is backed by a document. */
-  readonly keep?: (choices: RingChoices) => void;
-}
-
-/** Attaches a ring controller to a webview panel for the panel's lifetime. */
+/**
+ * Attaches a ring controller to a webview panel for the panel's lifetime.
+ * @param keep persists the user's settings, if the ring is backed by a document
+ */
 export function attachRing(
   panel: vscode.WebviewPanel,
   choices: RingChoices,
   services: RingHostServices,
-  context: RingContext,
+  folder: RingFolder,
+  keep?: (choices: RingChoices) => void,
 ): RingController {
   const host = new WebviewHost<ToRingPage, FromRingPage>(panel, services, {
     page: 'ring',
@@ -44,7 +41,8 @@ export function attachRing(
   });
   const controller: RingController = host.own(
     new RingController(choices, {
-      ...createControllerContext(services, context),
+      ...createControllerContext(services, folder),
+      ...(keep && { keep }),
       post: (message) => host.post(message),
     }),
   );
@@ -68,7 +66,7 @@ export function createQuestionContext(
 /** Wires a ring controller to VS Code, the file system and the ZooKeeper sessions. */
 function createControllerContext(
   services: RingHostServices,
-  { folder, keep }: RingContext,
+  folder: RingFolder,
 ): Omit<RingControllerContext, 'post'> {
   const { sessions, connections, ui, log } = services;
   const texts = ringTexts(folder);
@@ -105,7 +103,6 @@ function createControllerContext(
     },
     notify: (message) => ui.notify({ severity: 'info', message }),
     act: (action, ring) => void actions.act(action, ring),
-    ...(keep && { keep }),
   };
 }
 

@@ -5,11 +5,20 @@ import { withStableIds } from '../../domain/rings/placement/members';
 import { MAX_REPLICAS } from '../../domain/rings/ringFields';
 import type { FromRingPage } from '../../protocol/ring';
 
-/**
- * Applies a webview message to the ring's settings. Returns the same object if the message doesn't
- * affect them.
- */
-export function applyMessage(choices: RingChoices, message: FromRingPage): RingChoices {
+/** A user request that needs dialogs, files or other editors outside the webview. */
+export type RingAction = Extract<
+  FromRingPage,
+  { type: 'chooseKeys' | 'chooseLoad' | 'editServers' | 'export' | 'image' }
+>;
+
+/** The webview messages that change a ring's settings. */
+type ChoiceMessage = Exclude<
+  FromRingPage,
+  RingAction | { type: 'ready' | 'traceKey' | 'suggestWeights' | 'compare' }
+>;
+
+/** Applies a webview message to the ring's settings. */
+export function applyMessage(choices: RingChoices, message: ChoiceMessage): RingChoices {
   switch (message.type) {
     case 'setFormat':
       return { ...choices, members: withFormat(choices.members, message.kind) };
@@ -42,17 +51,6 @@ export function applyMessage(choices: RingChoices, message: FromRingPage): RingC
       if (!('servers' in members)) return choices;
       return { ...choices, members: { servers: withStableIds(members.servers, members.servers) } };
     }
-    case 'ready':
-    case 'traceKey':
-    case 'chooseKeys':
-    case 'chooseLoad':
-    case 'editServers':
-    case 'suggestWeights':
-    case 'compare':
-    case 'export':
-    case 'save':
-    case 'image':
-      return choices;
   }
 }
 

@@ -3,7 +3,7 @@ import { isProblems, type Result } from '../../domain/common/problem';
 import type { RingRates } from '../../domain/rings/choices';
 import type { RegisteredServer } from '../../domain/rings/discovery/member';
 import { findLoad } from '../../domain/rings/observedLoad';
-import { fairShares, computeKeyLoads, zipf } from '../../domain/rings/placement/balance';
+import { computeKeyLoads, fairShares, zipf } from '../../domain/rings/placement/balance';
 import { createPlacement } from '../../domain/rings/placement/createPlacement';
 import { predictLoads } from '../../domain/rings/placement/load';
 import { NO_OWNER } from '../../domain/rings/placement/lookup/lookup';
@@ -11,13 +11,8 @@ import { matchServers } from '../../domain/rings/placement/matchServers';
 import { isUp, nameIn, nameOf } from '../../domain/rings/placement/members';
 import { findKeyChange } from '../../domain/rings/placement/movement';
 import { explainMovement } from '../../domain/rings/placement/movementCauses';
-import type {
-  Assignment,
-  Options,
-  Placement,
-  Preset,
-  Server,
-} from '../../domain/rings/placement/types';
+import type { Placement } from '../../domain/rings/placement/placement';
+import type { Assignment, Options, Preset, Server } from '../../domain/rings/placement/types';
 import { tryWhatIf, type WhatIf } from '../../domain/rings/placement/whatIf';
 import type { PoolRing } from '../../domain/rings/proxies/pool';
 import { utilization } from '../../domain/rings/utilization';
@@ -180,7 +175,7 @@ function classifyChange(
 function computeRequestShares({ requests }: RingInput, placement: Placement): number[] | undefined {
   if (!requests) return undefined;
   const { keys, popularity } = requests;
-  const loads = computeKeyLoads(placement, placement.hashKeys(keys), zipf(keys.length, popularity));
+  const loads = computeKeyLoads(placement, keys, zipf(keys.length, popularity));
   return normalize([...loads]);
 }
 

@@ -17,34 +17,23 @@ import {
   computeMovement,
   findKeyChange,
 } from '../../domain/rings/placement/movement';
+import type { Placement } from '../../domain/rings/placement/placement';
 import { evaluateStrategies, type Strategy } from '../../domain/rings/placement/strategies';
 import { suggestWeights } from '../../domain/rings/placement/suggestWeights';
-import type { Assignment, Placement } from '../../domain/rings/placement/types';
+import type { Assignment } from '../../domain/rings/placement/types';
 import { tryWhatIf, type WhatIf } from '../../domain/rings/placement/whatIf';
 import { MAX_LISTED_KEYS } from '../../domain/rings/ringFields';
 import type { ParsedRingFile } from '../../domain/rings/ringFile';
 import { displayName } from '../../domain/znodes/displayName';
-import type {
-  FromRingPage,
-  RingComparison,
-  RingEvent,
-  RingStrategy,
-  ToRingPage,
-} from '../../protocol/ring';
+import type { FromRingPage, RingComparison, RingEvent, ToRingPage } from '../../protocol/ring';
 import type { ConnectionLookup } from '../shared/znodes/target';
-import { applyMessage } from './choices';
+import { applyMessage, type RingAction } from './choices';
 import { computeRing, type RingResult } from './compute';
 import { type Feed, type FeedState, INITIAL_FEED_STATE } from './feed';
 import { KeyLoader, type KeyReader, type LoadedKeys } from './keySource';
 import { computeKeyTrace } from './keyTrace';
 import { resolvePreset } from './presetChoice';
 import { buildSnapshot } from './snapshot';
-
-/** A user request that needs dialogs, files or other editors outside the webview. */
-export type RingAction = Extract<
-  FromRingPage,
-  { type: 'chooseKeys' | 'chooseLoad' | 'editServers' | 'export' | 'save' | 'image' }
->;
 
 /** A `RingController`'s access to VS Code, the file system and the sessions. */
 export interface RingControllerContext {
@@ -154,7 +143,6 @@ export class RingController implements Disposable {
       case 'chooseLoad':
       case 'editServers':
       case 'export':
-      case 'save':
       case 'image':
         return this.context.act(message, this);
       case 'keySource': {
@@ -335,20 +323,18 @@ export class RingController implements Disposable {
 
   private postKeyList(): void {
     if (!this.isReady) return;
-    const { id, loaded } = this.keys;
-    const { label, message, total, keys } = loaded;
-    this.context.post({ type: 'keyList', id, label, message, total, keys });
+    const { label, message, total, keys } = this.keys.loaded;
+    this.context.post({ type: 'keyList', label, message, total, keys });
   }
 
   private show(): void {
     if (!this.isReady) return;
     this.version++;
     const { version, current: choices, state: feed, events } = this;
-    const { preset, options } = resolvePreset(choices, feed);
     const { fileProblems, isFileReadable, lastGood: result } = this;
     const errors = isFileReadable ? this.errors : [...fileProblems, ...this.errors];
     const remarks = isFileReadable ? fileProblems : [];
-    const state = { version, choices, preset, options, feed, result, errors, remarks };
+    const state = { version, choices, feed, result, errors, remarks };
     const note = this.fileNote;
     this.context.post(buildSnapshot({ ...state, note, events }, this.context));
   }
@@ -417,8 +403,8 @@ function computeMovedShare(
   if (!earlier || !later) return 1;
   if (findKeyChange(earlier, later)) return undefined;
   if (keys.length === 0) return computeMovement(earlier, later).moved;
-  const hashed = earlier.hashKeys(keys.map(encodeUtf8));
-  return computeKeyMovement(earlier, later, hashed, zipf(keys.length, popularity)).moved;
+  const bytes = keys.map(encodeUtf8);
+  return computeKeyMovement(earlier, later, bytes, zipf(keys.length, popularity)).moved;
 }
 
 /**
@@ -430,7 +416,7 @@ async function compareStrategies(
   isOutdated: () => boolean,
 ): Promise<Omit<RingComparison, 'type' | 'version'> | undefined> {
   const { servers } = now;
-  const rows: RingStrategy[] = [];
+  const rows: Strategy[] = [];
   const max = Math.max(MIN_COMPARED_KEYS, Math.floor(MAX_SCORES / servers.length));
   const some = keys.length < MIN_COMPARED_KEYS ? [] : keys.slice(0, max);
   const random = new Random(COMPARISON_SEED);
@@ -443,28 +429,12 @@ async function compareStrategies(
     random: () => random.next(),
   };
   for (const strategy of evaluateStrategies(input)) {
-    rows.push(toStrategyRow(strategy));
+    rows.push(strategy);
     await setImmediate();
     if (isOutdated()) return undefined;
   }
   const leaver = servers.filter(({ down }) => down !== true).at(-1)?.address ?? '';
   return { strategies: rows, leaver: displayName(leaver, 60), keys: some.length };
-}
-
-function toStrategyRow({ preset, balance, options = {}, ...rest }: Strategy): RingStrategy {
-  const { id, program, title, comparisonOnly, policy } = preset;
-  return {
-    id,
-    program,
-    title,
-    use: comparisonOnly === true ? 'comparison' : policy === true ? 'policy' : 'placement',
-    options: Object.entries(options)
-      .filter(([, value]) => value !== '' && value !== false)
-      .map(([name, value]) => `${name} ${String(value)}`)
-      .join(', '),
-    maxOverMean: balance.maxOverMean,
-    ...rest,
-  };
 }
 
 /**

@@ -4,10 +4,10 @@ import type { RingChoices } from '../../domain/rings/choices';
 import { assumePreset } from '../../domain/rings/discovery/decideRing';
 import { EMPTY_WHAT_IF } from '../../domain/rings/placement/whatIf';
 import {
-  readRingFile,
   computeMinimalEdit,
-  writeRingFile,
   type ParsedRingFile,
+  readRingFile,
+  writeRingFile,
 } from '../../domain/rings/ringFile';
 import { attachRing, type RingHostServices } from './attach';
 import { readCommittedText } from './committed';
@@ -34,16 +34,12 @@ export class RingEditor {
   ) {
     const read = readRingFile(document.getText());
     this.kept = read.choices ?? NO_SERVERS;
-    this.ring = attachRing(panel, this.kept, services, {
-      folder: RingFolder.forDocument(document.uri),
+    const folder = RingFolder.forDocument(document.uri);
+    this.ring = attachRing(panel, this.kept, services, folder, (choices) => {
       // Serialize the edits, because each is computed from the result of the previous edit.
-      keep: (choices) => {
-        this.edits = this.edits
-          .then(() => this.write(choices))
-          .catch((error: unknown) => {
-            services.log.error(document.uri.path, error);
-          });
-      },
+      this.edits = this.edits
+        .then(() => this.write(choices))
+        .catch((error: unknown) => services.log.error(document.uri.path, error));
     });
     this.adopt(read);
     const compare = () =>

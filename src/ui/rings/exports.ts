@@ -4,9 +4,9 @@ import { encodeUtf8 } from '../../domain/common/textCoding';
 import { fairShares } from '../../domain/rings/placement/balance';
 import { matchServers } from '../../domain/rings/placement/matchServers';
 import { listComparedNames, nameAt } from '../../domain/rings/placement/members';
-import { isSameOwner, groupMovementByServer } from '../../domain/rings/placement/movement';
+import { groupMovementByServer, isSameOwner } from '../../domain/rings/placement/movement';
 import { explainMovement } from '../../domain/rings/placement/movementCauses';
-import type { Placement } from '../../domain/rings/placement/types';
+import type { Placement } from '../../domain/rings/placement/placement';
 
 /** Random access to all keys of a source. */
 export interface KeyAccess {

@@ -42,8 +42,6 @@ export interface KeyReader {
 /** Loads a ring's keys when their source is set, and reloads them when a key file changes. */
 export class KeyLoader implements Disposable {
   loaded = NO_KEYS;
-  /** Version of the loaded keys, incremented on each load. */
-  id = 0;
   private source: RingKeySource | undefined;
   private watch: Disposable | undefined;
   /** Sequence number of the latest read. Results of earlier reads are discarded. */
@@ -79,7 +77,6 @@ export class KeyLoader implements Disposable {
     const loaded = await loadKeys(this.source, this.context);
     if (reading !== this.reading) return;
     this.loaded = loaded;
-    this.id++;
     this.changed();
   }
 }

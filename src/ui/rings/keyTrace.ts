@@ -2,17 +2,15 @@ import * as l10n from '@vscode/l10n';
 import { encodeUtf8 } from '../../domain/common/textCoding';
 import type { ShardDetails } from '../../domain/rings/discovery/member';
 import { findNeighborhood } from '../../domain/rings/placement/neighborhood';
-import type { Explanation, KeyKind, Placement } from '../../domain/rings/placement/types';
+import type { Placement } from '../../domain/rings/placement/placement';
+import type { Explanation, KeyKind } from '../../domain/rings/placement/types';
 import { displayName } from '../../domain/znodes/displayName';
-import type { RingKeys, RingSampleKey, RingTypedKey } from '../../protocol/ring';
+import type { RingKeys, RingTypedKey } from '../../protocol/ring';
 import type { RingResult } from './compute';
 
 const MAX_KEY_LENGTH = 4_096;
 const SHOWN_KEY = 120;
-const SAMPLE_COUNT = 3;
-/** Sample keys are at least this far apart in the hash space, so their pins don't overlap. */
-const MIN_SAMPLE_DISTANCE = 0.15;
-/** The number of loaded keys that are tried as samples. */
+/** The number of loaded keys that are tried as the example. */
 const MAX_CANDIDATES = 20;
 /** The addresses are from the ranges that are reserved for documentation and private use. */
 const EXAMPLE_KEYS: Readonly<Record<KeyKind, readonly string[]>> = {
@@ -24,7 +22,7 @@ const EXAMPLE_KEYS: Readonly<Record<KeyKind, readonly string[]>> = {
 /** The key that the user typed and the replication settings. */
 export interface KeyInput {
   readonly typed: string;
-  /** The ring's own keys, which make better samples than made-up ones. */
+  /** The ring's own keys, which make better examples than made-up ones. */
   readonly loaded?: readonly string[];
   readonly replicas?: number | undefined;
   readonly distinctZones?: boolean | undefined;
@@ -38,35 +36,23 @@ export function computeKeyTrace(
 ): RingKeys {
   const key = input.typed.slice(0, MAX_KEY_LENGTH);
   const typed = result && key !== '' ? traceKey(key, input, result) : undefined;
-  const samples = result && key === '' ? traceSamples(input, result) : [];
-  return { type: 'keys', version, typed, samples };
+  const example = result && key === '' ? traceExample(input, result) : undefined;
+  return { type: 'keys', version, typed, example };
 }
 
-/**
- * Picks sample keys that are spread over the hash space. Servers play no part in the choice, so the
- * same keys stay on the ring when one joins or leaves.
- */
-function traceSamples(input: KeyInput, result: RingResult): RingSampleKey[] {
+/** Traces an example key: if possible, one that the what-if moves. */
+function traceExample(input: KeyInput, result: RingResult): RingTypedKey | undefined {
+  const { now, after, afterRows } = result;
   const { loaded = [] } = input;
   const stride = Math.ceil(loaded.length / MAX_CANDIDATES);
   const candidates =
     loaded.length > 0
-      ? loaded.filter((_, i) => i % stride === 0)
-      : EXAMPLE_KEYS[result.now.keyKind];
-  const samples: RingSampleKey[] = [];
-  for (const text of new Set(candidates)) {
-    if (text.length > MAX_KEY_LENGTH) continue;
-    const sample = { ...traceKey(text, input, result), text };
-    if (samples.every((other) => areApart(sample, other))) samples.push(sample);
-    if (samples.length === SAMPLE_COUNT) break;
-  }
-  return samples;
-}
-
-function areApart(a: RingTypedKey, b: RingTypedKey): boolean {
-  if (a.place === undefined || b.place === undefined) return true;
-  const distance = Math.abs(a.place - b.place);
-  return Math.min(distance, 1 - distance) >= MIN_SAMPLE_DISTANCE;
+      ? loaded.filter((key, i) => i % stride === 0 && key.length <= MAX_KEY_LENGTH)
+      : EXAMPLE_KEYS[now.keyKind];
+  const moves = (key: Uint8Array) =>
+    after && (afterRows[after.ownerOf(key)] ?? -1) !== now.ownerOf(key);
+  const key = candidates.find((text) => moves(encodeUtf8(text))) ?? candidates[0];
+  return key === undefined ? undefined : traceKey(key, input, result);
 }
 
 /** Traces a key with the what-if applied. Only `owner` and `answer` refer to the current ring. */

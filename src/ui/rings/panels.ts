@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { UserError } from '../../base/userError';
-import type { RingChoices, RingMembers } from '../../domain/rings/choices';
+import type { RingMembers } from '../../domain/rings/choices';
 import { parseChoices } from '../../domain/rings/parseChoices';
 import { EMPTY_WHAT_IF } from '../../domain/rings/placement/whatIf';
 import { baseName, type ZPath } from '../../domain/znodes/path';
@@ -21,7 +21,12 @@ function openRing(
   column = vscode.ViewColumn.Active,
 ): void {
   const panel = vscode.window.createWebviewPanel(RING_VIEW, formatTitle(members), column);
-  show(panel, { members, options: {}, whatIf: EMPTY_WHAT_IF }, services);
+  attachRing(
+    panel,
+    { members, options: {}, whatIf: EMPTY_WHAT_IF },
+    services,
+    RingFolder.forWindow(),
+  );
 }
 
 /** Opens the ring at a znode, or one of those below it if it is a Solr or Dubbo folder. */
@@ -56,7 +61,7 @@ export function openPool(
     vscode.ViewColumn.Beside,
   );
   const members = { file, pool, ...(since && { since }) };
-  show(panel, { members, options: {}, whatIf: EMPTY_WHAT_IF }, services, folder);
+  attachRing(panel, { members, options: {}, whatIf: EMPTY_WHAT_IF }, services, folder);
 }
 
 /** Opens the ring of the selected or open znode. If there is none, prompts for the servers. */
@@ -78,17 +83,8 @@ export function restoreRing(
 ): void {
   const kept = state as { choices?: unknown; folder?: unknown } | undefined;
   const { choices } = parseChoices(kept?.choices);
-  if (choices) show(panel, choices, services, RingFolder.fromId(kept?.folder));
+  if (choices) attachRing(panel, choices, services, RingFolder.fromId(kept?.folder));
   else panel.dispose();
-}
-
-function show(
-  panel: vscode.WebviewPanel,
-  choices: RingChoices,
-  services: RingHostServices,
-  folder = RingFolder.forWindow(),
-): void {
-  attachRing(panel, choices, services, { folder });
 }
 
 function formatTitle(members: RingMembers): string {

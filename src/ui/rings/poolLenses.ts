@@ -4,6 +4,7 @@ import { isProblems } from '../../domain/common/problem';
 import { computeBalance, fairShares } from '../../domain/rings/placement/balance';
 import { createPlacement } from '../../domain/rings/placement/createPlacement';
 import { describeLevel, formatRatio, levelOf } from '../../domain/rings/placement/loadLevel';
+import { isUp } from '../../domain/rings/placement/members';
 import { BudgetError } from '../../domain/rings/proxies/budget';
 import type { NoRing, Pool, PoolLocation, PoolRing } from '../../domain/rings/proxies/pool';
 import { readPools } from '../../domain/rings/proxies/readPools';
@@ -149,13 +150,9 @@ const ringJson = ({ preset, options, servers }: PoolRing): string =>
 function describe({ preset, servers, options }: PoolRing): string {
   const placement = createPlacement(preset, servers, options);
   if (isProblems(placement)) return plainText(placement[0]?.message ?? '');
-  const [shares, fair] = [placement.shares(), fairShares(placement)];
-  const up = fair.flatMap((share, index) => (share > 0 ? [index] : []));
-  const { maxOverMean } = computeBalance(
-    up.map((index) => shares[index] ?? 0),
-    up.map((index) => fair[index] ?? 0),
-  );
-  const count = up.length === 1 ? l10n.t('1 server') : l10n.t('{0} servers', up.length);
+  const { maxOverMean } = computeBalance(placement.shares(), fairShares(placement));
+  const up = servers.filter(isUp).length;
+  const count = up === 1 ? l10n.t('1 server') : l10n.t('{0} servers', up);
   const verdict = describeLevel(levelOf(maxOverMean));
   return `${count} · ${l10n.t('most loaded: {0}, {1}', formatRatio(maxOverMean), verdict)}`;
 }

@@ -6,7 +6,7 @@ import type { RegisteredServer } from '../../domain/rings/discovery/member';
 import { fairShares } from '../../domain/rings/placement/balance';
 import { nameOf } from '../../domain/rings/placement/members';
 import { computeMovement } from '../../domain/rings/placement/movement';
-import type { Placement } from '../../domain/rings/placement/types';
+import type { Placement } from '../../domain/rings/placement/placement';
 import { EMPTY_WHAT_IF, tryWhatIf } from '../../domain/rings/placement/whatIf';
 import { utilization } from '../../domain/rings/utilization';
 import { baseName, parentPath, type ZPath } from '../../domain/znodes/path';

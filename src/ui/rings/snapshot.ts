@@ -3,8 +3,9 @@ import type { RingChoices, RingMembers } from '../../domain/rings/choices';
 import { describePresetStatus } from '../../domain/rings/descriptions';
 import { FORMATS, getFormat } from '../../domain/rings/discovery/kinds';
 import { describeSkipped } from '../../domain/rings/discovery/parse';
+import type { Placement } from '../../domain/rings/placement/placement';
 import { findPreset } from '../../domain/rings/placement/presets';
-import type { Options, Placement, Preset } from '../../domain/rings/placement/types';
+import type { Options, Preset } from '../../domain/rings/placement/types';
 import { displayName } from '../../domain/znodes/displayName';
 import type {
   RingEvent,
@@ -16,7 +17,7 @@ import type {
 import type { ConnectionLookup } from '../shared/znodes/target';
 import type { RingResult } from './compute';
 import type { FeedState } from './feed';
-import { describeAlgorithmBasis, listPresets } from './presetChoice';
+import { describeAlgorithmBasis, listPresets, resolvePreset } from './presetChoice';
 
 const MAX_PROBLEMS = 50;
 const MAX_ZONES = 50;
@@ -26,10 +27,6 @@ const LABEL_LENGTH = 60;
 export interface RingState {
   readonly version: number;
   readonly choices: RingChoices;
-  /** The id of the selected or default preset. */
-  readonly preset: string;
-  /** The effective options, set by the user or a configuration file. */
-  readonly options: Options;
   readonly feed: FeedState;
   /** The last valid result. */
   readonly result: RingResult | undefined;
@@ -49,8 +46,9 @@ export interface SnapshotContext {
 
 /** Builds the message that carries a ring's complete state to the webview. */
 export function buildSnapshot(state: RingState, context: SnapshotContext): RingSnapshot {
-  const { version, choices, options, result, feed, errors, remarks, note, events } = state;
-  const preset = findPreset(state.preset);
+  const { version, choices, result, feed, errors, remarks, note, events } = state;
+  const { preset: id, options } = resolvePreset(choices, feed);
+  const preset = findPreset(id);
   const other = findPreset(choices.whatIf.preset ?? '') ?? preset;
   const tried = other === preset ? { ...options, ...choices.whatIf.options } : undefined;
   const problems = feed.problems
@@ -75,10 +73,10 @@ export function buildSnapshot(state: RingState, context: SnapshotContext): RingS
     ...formatChoice(state),
     basis: describeAlgorithmBasis(choices, feed),
     variants: feed.variants ?? [],
-    keyPrompt: isAssigned || state.preset === feed.program?.preset ? feed.keyPrompt : undefined,
+    keyPrompt: isAssigned || id === feed.program?.preset ? feed.keyPrompt : undefined,
     isAssigned,
     presets: listPresets(feed.program),
-    preset: state.preset,
+    preset: id,
     presetNote: preset ? describePresetStatus(preset) : '',
     options: listOptions(preset, options),
     virtualNodes: preset?.virtualNodes ?? '',

@@ -1,7 +1,8 @@
 import { beforeAll, expect, test } from 'vitest';
 import { Random } from '../../../src/base/random';
 import { createPlacement } from '../../../src/domain/rings/placement/createPlacement';
-import type { Options, Placement } from '../../../src/domain/rings/placement/types';
+import type { Placement } from '../../../src/domain/rings/placement/placement';
+import type { Options } from '../../../src/domain/rings/placement/types';
 import { askJvm, askLibrdkafka, askPython } from '../../tools/placement/libraries';
 import { ensurePlacementPrograms } from '../../tools/placement/packages.mjs';
 import { byteKeys, SEED, servers, textKeys } from './samples';

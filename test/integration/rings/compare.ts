@@ -1,7 +1,8 @@
 import { expect } from 'vitest';
 import type { Problem, Result } from '../../../src/domain/common/problem';
 import { createPlacement } from '../../../src/domain/rings/placement/createPlacement';
-import type { Options, Placement } from '../../../src/domain/rings/placement/types';
+import type { Placement } from '../../../src/domain/rings/placement/placement';
+import type { Options } from '../../../src/domain/rings/placement/types';
 import type { OracleCase, Placements } from '../../tools/placement/oracle';
 import { SEED } from './samples';
 
@@ -53,19 +54,12 @@ function differences(
   });
 }
 
-/**
- * Computes owners in three ways: per key, by sweeping sorted hashes, and after an incremental
- * update.
- */
+/** Computes owners in two ways: on a new ring, and after an incremental update. */
 function computeOwnersByMethod(
   placement: Placement,
   keys: readonly Uint8Array[],
 ): Record<string, Int32Array | Problem[]> {
-  const hashed = placement.hashKeys(keys);
-  const inOrder = placement.ownersOfHashed(hashed);
-  const sorted = new Int32Array(keys.length);
-  hashed.order.forEach((key, i) => (sorted[key] = inOrder[i] ?? -1));
-  return { alone: placement.ownersOf(keys), sorted, changed: afterChange(placement, keys) };
+  return { alone: placement.ownersOf(keys), changed: afterChange(placement, keys) };
 }
 
 function afterChange(placement: Placement, keys: readonly Uint8Array[]): Result<Int32Array> {

@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { Random } from '../../../src/base/random';
 import { createPlacement } from '../../../src/domain/rings/placement/createPlacement';
-import type { Placement } from '../../../src/domain/rings/placement/types';
+import type { Placement } from '../../../src/domain/rings/placement/placement';
 import { readPools } from '../../../src/domain/rings/proxies/readPools';
 import { askHaproxy } from '../../tools/placement/haproxy';
 import { addressInNginx, askNginx } from '../../tools/placement/nginx';
 import { ensurePlacementPrograms } from '../../tools/placement/packages.mjs';
 import { askTwemproxy, listenAsMemcached } from '../../tools/placement/twemproxy';
-import { addressKeys, SEED, servers, pickPoolSize, sample, transportKeys } from './samples';
+import { addressKeys, pickPoolSize, sample, SEED, servers, transportKeys } from './samples';
 
 /** Number of pools per file. Each uses a different mix of the syntax that the program allows. */
 const POOLS = 30;

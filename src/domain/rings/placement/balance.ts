@@ -1,8 +1,7 @@
-import { sum } from '../../common/arithmetic';
+import { mean, sum, sumOf } from '../../common/arithmetic';
 import { betaQuantile } from '../../common/beta';
-import type { HashedKeys } from './lookup/lookup';
 import { isUp } from './members';
-import type { Placement } from './types';
+import type { Placement } from './placement';
 
 /** Measures how evenly load is spread, in any unit. A perfect balance is 1, 1 and 0. */
 export interface Balance {
@@ -15,27 +14,22 @@ export interface Balance {
 
 /**
  * Computes the balance of per-server loads. With weights, each load is compared with the server's
- * weighted share of the total. No servers or zero load counts as perfectly balanced.
+ * weighted share of the total, and servers with weight 0 are left out. No servers or zero load counts
+ * as perfectly balanced.
  */
 export function computeBalance(loads: ArrayLike<number>, weights?: ArrayLike<number>): Balance {
-  const count = loads.length;
-  let total = 0;
-  let weightSum = 0;
-  for (let i = 0; i < count; i++) {
-    total += loads[i] ?? 0;
-    weightSum += weights?.[i] ?? 1;
-  }
-  if (count === 0 || total === 0) return { maxOverMean: 1, minOverMean: 1, variation: 0 };
-  let max = 0;
-  let min = Infinity;
-  let squares = 0;
-  for (let i = 0; i < count; i++) {
-    const ratio = (loads[i] ?? 0) / ((total * (weights?.[i] ?? 1)) / weightSum);
-    max = Math.max(max, ratio);
-    min = Math.min(min, ratio);
-    squares += (ratio - 1) ** 2;
-  }
-  return { maxOverMean: max, minOverMean: min, variation: Math.sqrt(squares / count) };
+  const live = Array.from(loads, (load, i) => ({ load, weight: weights?.[i] ?? 1 })).filter(
+    ({ weight }) => weight > 0,
+  );
+  const total = sumOf(live, ({ load }) => load);
+  if (total === 0) return { maxOverMean: 1, minOverMean: 1, variation: 0 };
+  const weightSum = sumOf(live, ({ weight }) => weight);
+  const ratios = live.map(({ load, weight }) => load / ((total * weight) / weightSum));
+  return {
+    maxOverMean: ratios.reduce((a, b) => Math.max(a, b)),
+    minOverMean: ratios.reduce((a, b) => Math.min(a, b)),
+    variation: Math.sqrt(mean(ratios.map((ratio) => (ratio - 1) ** 2))),
+  };
 }
 
 /**
@@ -73,16 +67,12 @@ export function zipf(count: number, exponent: number): Float64Array {
  */
 export function computeKeyLoads(
   placement: Placement,
-  keys: HashedKeys,
+  keys: readonly Uint8Array[],
   popularity?: ArrayLike<number>,
 ): Float64Array {
   const loads = new Float64Array(placement.servers.length);
-  const owners = placement.ownersOfHashed(keys);
-  for (let i = 0; i < owners.length; i++) {
-    const owner = owners[i] ?? -1;
-    if (owner < 0) continue;
-    const weight = popularity === undefined ? 1 : (popularity[keys.order[i] ?? 0] ?? 0);
-    loads[owner] = (loads[owner] ?? 0) + weight;
-  }
+  placement.ownersOf(keys).forEach((owner, i) => {
+    if (owner >= 0) loads[owner] = (loads[owner] ?? 0) + (popularity?.[i] ?? 1);
+  });
   return loads;
 }

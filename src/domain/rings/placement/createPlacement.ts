@@ -7,10 +7,10 @@ import * as l10n from '@vscode/l10n';
 import { isObject } from '../../../base/json';
 import { isProblems, problem, type Problem, type Result } from '../../common/problem';
 import { toMembers } from './members';
-import { buildPlacement } from './placement';
+import { buildPlacement, type Placement } from './placement';
 import { findDefinition } from './presets';
 import type { Definition } from './presets/rules';
-import type { Assignment, AssignmentKind, Options, Placement, Server } from './types';
+import type { Assignment, AssignmentKind, Options, Server } from './types';
 import { resolveOptions, validateServers } from './validate';
 
 /**

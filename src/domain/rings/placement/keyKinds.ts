@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { encodeUtf8 } from '../../common/textCoding';
 import { formatIpAddress, parseIpAddress } from '../../znodes/connection/address';
 import { fullHash } from './hashes/simple';
-import type { KeyKind, Placement } from './types';
+import type { KeyKind, Preset } from './types';
 
 /** The texts that ask the user for keys of one kind. */
 export interface KeyPrompt {
@@ -46,9 +46,9 @@ export function sampleKey(kind: KeyKind, index: number): string {
   return [24, 16, 8, 0].map((shift) => (bits >>> shift) & 0xff).join('.');
 }
 
-/** Generates keys that both placements accept. */
-export function sampleKeys(count: number, a: Placement, b: Placement): Uint8Array[] {
-  const kind = a.keyKind === 'text' || b.keyKind === 'address' ? b.keyKind : a.keyKind;
+/** Generates keys that placements of both kinds accept. */
+export function sampleKeys(count: number, a: KeyKind, b: KeyKind): Uint8Array[] {
+  const kind = a === 'text' || b === 'address' ? b : a;
   return Array.from({ length: count }, (_, i) => encodeUtf8(sampleKey(kind, i)));
 }
 
@@ -69,7 +69,7 @@ export function toAddressText(key: Uint8Array): Uint8Array {
 }
 
 /** Explains why `Placement.accepts` refuses a key. */
-export const describeRefusedKey = ({ preset }: Placement): string =>
+export const describeRefusedKey = ({ preset }: { readonly preset: Preset }): string =>
   l10n.t(
     '{0} hashes client addresses here. Use IP addresses without a port as keys.',
     preset.program,

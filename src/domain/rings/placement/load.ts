@@ -1,6 +1,6 @@
 import { matchServers } from './matchServers';
 import type { Movement } from './movement';
-import type { Placement } from './types';
+import type { Placement } from './placement';
 
 /**
  * Predicts the load of each server in `after` from the `loads` observed on `before`, in the same

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { percent } from '../../common/numbers';
 
 /** How a server's share compares with its fair share. */
 export type LoadLevel = 'over' | 'fair' | 'under';
@@ -29,3 +30,6 @@ export function describeLevel(level: LoadLevel): string {
     level
   ];
 }
+
+/** Formats a fraction with two significant digits, or three where rounding could suggest 100%. */
+export const sharePercent = (share: number): string => percent(share, share > 0.99 ? 3 : 2);

@@ -1,5 +1,6 @@
 import { nameOf } from './members';
-import type { Placement, Server } from './types';
+import type { Placement } from './placement';
+import type { Server } from './types';
 
 /** Matches the servers of two lists. Entries with the same number are the same server. */
 export interface ServerMatches {

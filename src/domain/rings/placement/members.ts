@@ -1,5 +1,11 @@
 import type { PlacedServer } from './lookup/points';
-import type { Placement, Preset, Server } from './types';
+import type { Preset, Server } from './types';
+
+/** The part of a `Placement` that names its servers. */
+interface PlacedList {
+  readonly preset: Preset;
+  readonly servers: readonly Server[];
+}
 
 /** Identifies a server within its list. Prefers the name, because shards can share an address. */
 export const nameOf = ({ name, address }: Server): string => name ?? address;
@@ -9,7 +15,7 @@ export const nameIn = ({ names }: Preset, server: Server): string =>
   names === undefined ? server.address : nameOf(server);
 
 /** Like `nameIn`, for the server at `index`. Returns an empty string if there is none. */
-export function nameAt({ preset, servers }: Placement, index: number): string {
+export function nameAt({ preset, servers }: PlacedList, index: number): string {
   const server = servers[index];
   return server ? nameIn(preset, server) : '';
 }
@@ -18,7 +24,7 @@ export function nameAt({ preset, servers }: Placement, index: number): string {
  * Names each server of `placement` for a comparison with `other`. A name that has another address
  * there is followed by its own: `s2 (10.0.0.2:80)`.
  */
-export function listComparedNames({ preset, servers }: Placement, other: Placement): string[] {
+export function listComparedNames({ preset, servers }: PlacedList, other: PlacedList): string[] {
   const addresses = new Map(other.servers.map((server) => [nameOf(server), server.address]));
   return servers.map((server) => {
     const [name, { address }] = [nameIn(preset, server), server];

@@ -1,9 +1,10 @@
+import { sum, sumOf } from '../../common/arithmetic';
 import { sampleKeys } from './keyKinds';
-import { computeFlow } from './lookup/flow';
-import type { HashedKeys } from './lookup/lookup';
+import { computeFlow, type Flow } from './lookup/flow';
 import { matchServers, type ServerMatches } from './matchServers';
 import { listComparedNames, nameIn } from './members';
-import type { KeyOrigin, Placement, Server } from './types';
+import type { Placement } from './placement';
+import type { KeyOrigin, Server } from './types';
 
 /** The keys that change owner between two memberships. */
 export interface Movement {
@@ -47,36 +48,15 @@ export function computeMovement(
     keepsScores(before, after, same)
       ? computeFlow(before.lookup, after.lookup, (owner) => same.after[owner] ?? -1)
       : undefined;
-  if (flow === undefined) {
-    const keys = sampleKeys(SAMPLE_SIZE, before, after);
-    const owners = [before.ownersOf(keys), after.ownersOf(keys)] as const;
-    const sampled = compareOwners(before, after, ...owners);
-    if (onFlow) {
-      owners[0].forEach((from, i) => {
-        const to = owners[1][i] ?? -1;
-        if (!isSameOwner(same, from, to)) onFlow(from, to, 1 / SAMPLE_SIZE);
-      });
-    }
-    const error = 1.96 * Math.sqrt((sampled.moved * (1 - sampled.moved)) / SAMPLE_SIZE);
-    return { ...sampled, error };
+  if (flow) {
+    const exact = sumFlow(before, after, flow, 1, onFlow);
+    // A flow may report the same keys twice: as they leave, and as they arrive.
+    return { ...exact, moved: Math.max(sum(exact.gains), sum(exact.losses)) };
   }
-  const gains = new Float64Array(after.servers.length);
-  const losses = new Float64Array(before.servers.length);
-  let gained = 0;
-  let lost = 0;
-  flow((from, to, share) => {
-    if (isSameOwner(same, from, to)) return;
-    onFlow?.(from, to, share);
-    if (from >= 0) {
-      losses[from] = (losses[from] ?? 0) + share;
-      lost += share;
-    }
-    if (to >= 0) {
-      gains[to] = (gains[to] ?? 0) + share;
-      gained += share;
-    }
-  });
-  return { moved: Math.max(gained, lost), gains, losses, error: 0 };
+  const keys = sampleKeys(SAMPLE_SIZE, before.keyKind, after.keyKind);
+  const sampled = computeKeyMovement(before, after, keys, undefined, onFlow);
+  const error = 1.96 * Math.sqrt((sampled.moved * (1 - sampled.moved)) / SAMPLE_SIZE);
+  return { ...sampled, error };
 }
 
 /**
@@ -146,48 +126,45 @@ export function groupMovementByServer(
   ];
 }
 
-/**
- * Computes the fraction of a key list that changes owner. `popularity` is indexed like the key
- * list. `keys` must come from `before.hashKeys`; they are rehashed if `after` uses a different
- * hash.
- */
+/** Computes the fraction of a key list that changes owner. `popularity` is indexed like the keys. */
 export function computeKeyMovement(
   before: Placement,
   after: Placement,
-  keys: HashedKeys,
+  keys: readonly Uint8Array[],
   popularity?: ArrayLike<number>,
+  onFlow?: FlowListener,
 ): Movement {
-  if (before.hashName === after.hashName) {
-    const owners = [before.ownersOfHashed(keys), after.ownersOfHashed(keys)] as const;
-    return compareOwners(before, after, ...owners, popularity, keys.order);
-  }
-  const owners = [before.ownersOf(keys.keys), after.ownersOf(keys.keys)] as const;
-  return compareOwners(before, after, ...owners, popularity);
+  const [from, to] = [before.ownersOf(keys), after.ownersOf(keys)];
+  const total = sumOf(keys, (_, i) => popularity?.[i] ?? 1);
+  const flow: Flow = (add) =>
+    from.forEach((owner, i) => add(owner, to[i] ?? -1, popularity?.[i] ?? 1));
+  return sumFlow(before, after, flow, total || 1, onFlow);
 }
 
-function compareOwners(
+/** Adds up the segments that change owner, as fractions of `total`. */
+function sumFlow(
   before: Placement,
   after: Placement,
-  from: Int32Array,
-  to: Int32Array,
-  popularity?: ArrayLike<number>,
-  order?: Uint32Array,
+  flow: Flow,
+  total: number,
+  onFlow?: FlowListener,
 ): Movement {
   const same = matchServers(before, after);
   const gains = new Float64Array(after.servers.length);
   const losses = new Float64Array(before.servers.length);
   let moved = 0;
-  let total = 0;
-  for (let i = 0; i < from.length; i++) {
-    const weight = popularity === undefined ? 1 : (popularity[order?.[i] ?? i] ?? 0);
-    total += weight;
-    const [owner, next] = [from[i] ?? -1, to[i] ?? -1];
-    if (isSameOwner(same, owner, next)) continue;
-    moved += weight;
-    if (owner >= 0) losses[owner] = (losses[owner] ?? 0) + weight;
-    if (next >= 0) gains[next] = (gains[next] ?? 0) + weight;
-  }
-  const scale = total === 0 ? 0 : 1 / total;
-  for (const list of [gains, losses]) for (const i of list.keys()) list[i] = (list[i] ?? 0) * scale;
-  return { moved: moved * scale, gains, losses, error: 0 };
+  flow((from, to, size) => {
+    if (isSameOwner(same, from, to)) return;
+    onFlow?.(from, to, size / total);
+    moved += size;
+    if (from >= 0) losses[from] = (losses[from] ?? 0) + size;
+    if (to >= 0) gains[to] = (gains[to] ?? 0) + size;
+  });
+  const toShare = (size: number): number => size / total;
+  return {
+    moved: toShare(moved),
+    gains: gains.map(toShare),
+    losses: losses.map(toShare),
+    error: 0,
+  };
 }

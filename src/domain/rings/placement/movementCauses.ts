@@ -1,14 +1,14 @@
 /** Explains how much of the hash space a change moves, for the ring page, its export and `zkw move`. */
 import * as l10n from '@vscode/l10n';
 import { greatestCommonDivisor, sum } from '../../common/arithmetic';
-import { percent } from '../../common/numbers';
 import { isProblems } from '../../common/problem';
 import { displayName } from '../../znodes/displayName';
+import { sharePercent } from './loadLevel';
 import { matchServers } from './matchServers';
 import { isUp, listComparedNames } from './members';
 import { computeMovement, findKeyChange, type Movement } from './movement';
 import { findNeedlessMovement, type NeedlessMovement } from './needlessMovement';
-import type { Placement } from './types';
+import type { Placement } from './placement';
 
 /**
  * Why keys move. A key counts for the first cause that applies:
@@ -97,7 +97,7 @@ export function describeMovement({ unknown, moved, error, causes }: ExplainedMov
   if (last === undefined) return l10n.t('Nothing moves.');
   return l10n.t(
     '{0} of the hash space moves: {1}.',
-    error > 0 ? `${formatShare(moved)} ± ${formatShare(error)}` : formatShare(moved),
+    error > 0 ? `${sharePercent(moved)} ± ${sharePercent(error)}` : sharePercent(moved),
     texts.length > 0 ? l10n.t('{0}, and {1}', texts.join(', '), last) : last,
   );
 }
@@ -106,22 +106,19 @@ export function describeMovement({ unknown, moved, error, causes }: ExplainedMov
 export const describeModulo = ({ moduloMoved }: ExplainedMovement): string =>
   moduloMoved === undefined
     ? ''
-    : l10n.t('Modulo hashing would move {0}.', formatShare(moduloMoved));
-
-/** Two significant digits, or three where two would round up to 100%. */
-const formatShare = (share: number): string => percent(share, share > 0.99 ? 3 : 2);
+    : l10n.t('Modulo hashing would move {0}.', sharePercent(moduloMoved));
 
 /** Formats the parts of a total, rounded to its last digit so that they visibly add up. */
 function formatParts(parts: readonly number[]): string[] {
   if (parts.length === 1) return [l10n.t('all')];
   const total = sum(parts);
   const steps = 10 ** (1 - Math.floor(Math.log10(Math.min(total, 0.5))));
-  if (total > 0.99 || parts.some((part) => part < 1 / steps)) return parts.map(formatShare);
+  if (total > 0.99 || parts.some((part) => part < 1 / steps)) return parts.map(sharePercent);
   let reached = 0;
   return parts.map((part) => {
     const start = Math.round(steps * reached);
     reached += part;
-    return formatShare((Math.round(steps * reached) - start) / steps);
+    return sharePercent((Math.round(steps * reached) - start) / steps);
   });
 }
 

@@ -5,9 +5,10 @@ import { createPlacement } from './createPlacement';
 import { matchServers } from './matchServers';
 import { nameOf, withStableIds } from './members';
 import { computeMovement } from './movement';
+import type { Placement } from './placement';
 import { findPreset } from './presets';
 import { hashedName, plainAddress } from './presets/twemproxy';
-import type { Instability, Placement, Server } from './types';
+import type { Instability, Server } from './types';
 
 /** Avoidable key movement: its share of the hash space (0 to 1) and how to avoid it. */
 export interface NeedlessMovement {

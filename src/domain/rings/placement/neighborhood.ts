@@ -10,7 +10,7 @@ import type { Rendezvous } from './lookup/rendezvous';
 import type { HashRing, Points } from './lookup/ring';
 import type { LookupTable } from './lookup/table';
 import { isUp } from './members';
-import type { Placement } from './types';
+import type { Placement } from './placement';
 
 /** A strip that shows why a key has its owner. Positions run from 0 (left) to 1 (right). */
 export interface Neighborhood {

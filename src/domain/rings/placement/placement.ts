@@ -4,12 +4,10 @@ import { wholePercent } from '../../common/numbers';
 import type { Result } from '../../common/problem';
 import { toHex32, toHex64 } from './hashes/limbs';
 import { toAddressBytes } from './keyKinds';
-import { findOwners, type HashedKeys } from './lookup/lookup';
 import { buildPoints, mergePoints, newSink, type PlacedServer } from './lookup/points';
 import { HashRing, type Points } from './lookup/ring';
-import { pick, sortedOrder } from './lookup/sort';
 import { isUp, nameIn, toMembers } from './members';
-import type { BuiltPlacement, Definition, KeyHash, PlacementRules } from './presets/rules';
+import type { Definition, KeyHash, PlacementRules } from './presets/rules';
 import type {
   Assignment,
   Explanation,
@@ -46,15 +44,15 @@ export function buildPlacement(
   all: readonly PlacedServer[],
   options: Options,
   assignment: Assignment | undefined,
-  previous?: KeyPlacement,
-): Result<KeyPlacement> {
+  previous?: Placement,
+): Result<Placement> {
   const members = all.filter(({ server }) => isUp(server));
   const rules = definition.rules({ options, all, members, assignment });
   if (Array.isArray(rules)) return rules;
   if (rules.space.kind === 'lookup') {
     const lookup = rules.space.build(members);
     if (Array.isArray(lookup)) return lookup;
-    return new KeyPlacement(definition, servers, options, assignment, rules, lookup, members, []);
+    return new Placement(definition, servers, options, assignment, rules, lookup, members, []);
   }
   const { points: pointRules } = rules.space;
   const counts = pointRules.counts(members);
@@ -85,11 +83,14 @@ export function buildPlacement(
   const points =
     previous?.updatePoints(rules, members, counts) ?? buildPoints(pointRules, members, counts);
   const lookup = new HashRing(points, pointRules.search, rules.key.range);
-  return new KeyPlacement(definition, servers, options, assignment, rules, lookup, members, counts);
+  return new Placement(definition, servers, options, assignment, rules, lookup, members, counts);
 }
 
-/** The `Placement` implementation. Create instances with `createPlacement`. */
-export class KeyPlacement implements BuiltPlacement {
+/**
+ * The mapping of keys to a list of servers under one preset. Create it with `createPlacement`.
+ * Immutable: `withServers` returns a new placement.
+ */
+export class Placement {
   readonly warnings: readonly Warning[];
   readonly #out = new Uint32Array(2);
   /** Each member's point identity. Computed lazily on the first membership change. */
@@ -98,20 +99,26 @@ export class KeyPlacement implements BuiltPlacement {
   constructor(
     readonly definition: Definition,
     readonly servers: readonly Server[],
+    /** All options, defaults filled in. */
     readonly options: Options,
     readonly assignment: Assignment | undefined,
     readonly rules: PlacementRules,
     readonly lookup: Lookup,
+    /** The active servers. For rings, `counts` holds each server's point count. */
     readonly members: readonly PlacedServer[],
     readonly counts: readonly number[],
   ) {
-    this.warnings = collectWarnings(this, definition);
+    this.warnings = collectWarnings(this);
   }
 
   get preset(): Preset {
     return this.definition.preset;
   }
 
+  /**
+   * Identifies the key hash. Lookups can be compared directly only if their placements have the
+   * same `hashName`.
+   */
   get hashName(): string {
     const { key, part } = this.rules;
     // The hashed part of a key depends on the preset and options, so include both in the name.
@@ -129,10 +136,12 @@ export class KeyPlacement implements BuiltPlacement {
     return { ...(input && { input }), ...(processing && { processing }) };
   }
 
+  /** Whether the program could get this key. Other keys have no owner. */
   accepts(key: Uint8Array): boolean {
     return this.rules.keyKind !== 'address' || toAddressBytes(key).length > 0;
   }
 
+  /** Returns an index into `servers`, or -1 if the key has no owner. */
   ownerOf(key: Uint8Array): number {
     if (!this.accepts(key) || (key.length === 0 && this.rules.skipsEmptyKey)) return -1;
     if (this.rules.override !== undefined) return this.rules.override(key);
@@ -143,6 +152,7 @@ export class KeyPlacement implements BuiltPlacement {
     return this.lookup.find(this.#out[0] ?? 0, this.#out[1] ?? 0);
   }
 
+  /** Returns each key's owner in key order, with -1 for no owner. */
   ownersOf(keys: readonly Uint8Array[]): Int32Array {
     const owners = new Int32Array(keys.length);
     let i = 0;
@@ -150,41 +160,24 @@ export class KeyPlacement implements BuiltPlacement {
     return owners;
   }
 
-  hashKeys(keys: readonly Uint8Array[]): HashedKeys {
-    const wide = this.rules.key.bits === 64;
-    const hi = new Uint32Array(keys.length);
-    const lo = wide ? new Uint32Array(keys.length) : undefined;
-    keys.forEach((key, i) => {
-      this.hashInto(key);
-      hi[i] = this.#out[0] ?? 0;
-      if (lo) lo[i] = this.#out[1] ?? 0;
-    });
-    const order = sortedOrder(hi, lo);
-    return { keys, order, hi: pick(hi, order), lo: lo && pick(lo, order) };
-  }
-
-  ownersOfHashed(hashed: HashedKeys): Int32Array {
-    const hasUnhashed = this.rules.skipsEmptyKey && hashed.keys.some((key) => key.length === 0);
-    if (this.decidesByHash && this.keyKind !== 'address' && !hasUnhashed) {
-      return findOwners(this.lookup, hashed);
-    }
-    return Int32Array.from(hashed.order, (i) => this.ownerOf(hashed.keys[i] ?? new Uint8Array()));
-  }
-
+  /** Whether the hash alone determines an accepted, nonempty key's owner. If not, use `ownerOf`. */
   get decidesByHash(): boolean {
     return this.rules.override === undefined;
   }
 
+  /** Formats a 32-bit position in the hash space as the program shows it, in hex. */
   formatHash(position: number): string {
     return (this.rules.formatHash ?? toHex32)(position);
   }
 
+  /** Returns a key's table cell, followed by any that the program retries. Empty without a table. */
   cellsTried(key: Uint8Array): number[] {
     if (this.lookup.kind !== 'table') return [];
     const [hi = 0, lo = 0] = this.hashInto(key);
     return this.rules.cellsTried?.(key) ?? [this.lookup.cellOf(hi, lo)];
   }
 
+  /** The hash of a key, upper half first; the array is reused by the next call. */
   hashInto(key: Uint8Array): Uint32Array {
     const { key: keyHash, part } = this.rules;
     const hashed = part === undefined ? key : part(key);
@@ -196,12 +189,17 @@ export class KeyPlacement implements BuiltPlacement {
     return this.#out;
   }
 
+  /** Returns how the program picks a server for a key that it doesn't place by its hash. */
   fallbackFor(key: Uint8Array): PlacementRules['fallback'] {
     const { fallback, skipsEmptyKey, override } = this.rules;
     const isUnhashed = (key.length === 0 && skipsEmptyKey === true) || override?.(key) === -1;
     return isUnhashed && this.accepts(key) ? fallback : undefined;
   }
 
+  /**
+   * Returns the owner's name in the program, or the partition, shard or hash if the key has
+   * no owner. A key that the program doesn't place by its hash gets `(random)` or `(round robin)`.
+   */
   answerOf(key: Uint8Array): string {
     const owner = this.ownerOf(key);
     const server = this.servers[owner];
@@ -216,6 +214,7 @@ export class KeyPlacement implements BuiltPlacement {
     return explainKey(this, key);
   }
 
+  /** Returns up to `count` distinct servers after the owner, in fallback order. */
   fallbacks(key: Uint8Array, count: number, distinctZones = false): number[] {
     const [hi = 0, lo = 0] = this.hashInto(key);
     const owner = this.ownerOf(key);
@@ -235,6 +234,10 @@ export class KeyPlacement implements BuiltPlacement {
     return found;
   }
 
+  /**
+   * Returns each server's exact share of the hash space. Sums to 1 unless part of the space is
+   * unowned.
+   */
   shares(): Float64Array {
     const shares = this.lookup.shares(this.servers.length);
     if (this.decidesByHash || this.assignment) return shares;
@@ -244,15 +247,21 @@ export class KeyPlacement implements BuiltPlacement {
     return total === 0 ? kept : kept.map((share) => share / total);
   }
 
+  /** The sorted ring points, or undefined if the placement is not a ring. */
   get ring(): Points | undefined {
     return this.lookup.kind === 'ring' ? this.lookup.points : undefined;
   }
 
+  /** Cells of a table (partitions, buckets, Maglev), each the index of its server or -1. */
   get table(): Int32Array | undefined {
     return this.lookup.kind === 'table' ? this.lookup.cells : undefined;
   }
 
-  withServers(servers: readonly Server[]): Result<KeyPlacement> {
+  /**
+   * Returns a placement with the same preset and different servers. Rings reuse the points of
+   * unchanged servers.
+   */
+  withServers(servers: readonly Server[]): Result<Placement> {
     const problems = validateServers(this.definition, servers);
     if (problems.length > 0) return problems;
     return buildPlacement(
@@ -304,7 +313,7 @@ export class KeyPlacement implements BuiltPlacement {
 }
 
 /** Traces each step from a key's bytes to its server. */
-function explainKey(placement: BuiltPlacement, key: Uint8Array): Explanation {
+function explainKey(placement: Placement, key: Uint8Array): Explanation {
   const { rules, lookup, servers, preset } = placement;
   const [hi = 0, lo = 0] = placement.hashInto(key);
   const part = rules.part?.(key) ?? key;
@@ -348,7 +357,7 @@ function explainKey(placement: BuiltPlacement, key: Uint8Array): Explanation {
   };
 }
 
-function describeFallback(placement: BuiltPlacement, key: Uint8Array): string | undefined {
+function describeFallback(placement: Placement, key: Uint8Array): string | undefined {
   const fallback = placement.fallbackFor(key);
   if (!fallback) return undefined;
   return fallback === 'random'
@@ -364,11 +373,7 @@ function hex(bytes: Uint8Array): string {
 }
 
 /** Finds the ring point that a hash maps to. Returns undefined if the placement is not a ring. */
-function findMatchingPoint(
-  placement: BuiltPlacement,
-  hi: number,
-  lo: number,
-): VirtualNode | undefined {
+function findMatchingPoint(placement: Placement, hi: number, lo: number): VirtualNode | undefined {
   const { lookup } = placement;
   if (lookup.kind !== 'ring' || placement.preset.picture === 'ranges') return undefined;
   const { points } = lookup;
@@ -383,7 +388,7 @@ function findMatchingPoint(
 
 /** Returns a point's virtual node label. Regenerates the owner's points to find its index. */
 function virtualNode(
-  { rules, members, counts }: BuiltPlacement,
+  { rules, members, counts }: Placement,
   owner: number,
   upper: number,
   lower: number,
@@ -402,8 +407,8 @@ function virtualNode(
 }
 
 /** Returns warnings about a placement's preset, servers and options. */
-function collectWarnings(placement: BuiltPlacement, definition: Definition): Warning[] {
-  const { preset, members, counts, rules, servers, lookup } = placement;
+function collectWarnings(placement: Placement): Warning[] {
+  const { definition, preset, members, counts, rules, servers, lookup } = placement;
   const ring = lookup.kind === 'ring' && rules.space.kind === 'ring';
   const warnings: Warning[] = [];
   const warn = (code: string, message: string): void => void warnings.push({ code, message });
@@ -449,7 +454,7 @@ function collectWarnings(placement: BuiltPlacement, definition: Definition): War
       l10n.t('Jump hash cannot skip a server that is down: all servers after it get new numbers.'),
     );
   }
-  const own = definition.warn?.(placement);
+  const own = definition.warn?.(members);
   return own ? [...warnings, own] : warnings;
 }
 

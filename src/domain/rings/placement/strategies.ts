@@ -1,12 +1,13 @@
 import { isProblems } from '../../common/problem';
-import { computeBalance, fairShares, computeKeyLoads, type Balance } from './balance';
+import { type Balance, computeBalance, computeKeyLoads, fairShares } from './balance';
 import { createPlacement } from './createPlacement';
 import { describeRefusedKey, sampleKeys } from './keyKinds';
 import { isUp } from './members';
 import { computeKeyMovement, computeMovement } from './movement';
+import type { Placement } from './placement';
 import { findDefinition, presets } from './presets';
 import type { Routing } from './presets/rules';
-import type { Options, Placement, Preset, Server } from './types';
+import type { Options, Preset, Server } from './types';
 
 /** Number of requests simulated for a policy that doesn't hash keys. */
 const REQUESTS = 100_000;
@@ -85,23 +86,21 @@ function evaluatePreset(preset: Preset, input: StrategyInput): Strategy {
   if (!keys.every((key) => now.accepts(key))) {
     return { preset, lookupCost: '1', balance: EVEN, problem: describeRefusedKey(now) };
   }
-  const sample = keys.length > 0 ? keys : sampleKeys(SAMPLE_SIZE, current ?? now, now);
+  const sample =
+    keys.length > 0 ? keys : sampleKeys(SAMPLE_SIZE, (current ?? now).keyKind, now.keyKind);
   const joined = now.withServers([...servers, { address: JOINING_SERVER }]);
   const left = servers.length > 1 ? now.withServers(servers.slice(0, -1)) : undefined;
-  const hashed = keys.length > 0 ? now.hashKeys(keys) : undefined;
+  const hasKeys = keys.length > 0;
   const moved = (after: Placement): number =>
-    hashed
-      ? computeKeyMovement(now, after, hashed, popularity).moved
-      : computeMovement(now, after).moved;
-  const loads = hashed ? computeKeyLoads(now, hashed, popularity) : now.shares();
+    (hasKeys ? computeKeyMovement(now, after, keys, popularity) : computeMovement(now, after))
+      .moved;
+  const loads = hasKeys ? computeKeyLoads(now, keys, popularity) : now.shares();
   return {
     preset,
     balance: computeBalance(loads, fairShares(now)),
     ...(!isProblems(joined) && { joinMoves: moved(joined) }),
     ...(left && !isProblems(left) && { leaveMoves: moved(left) }),
-    ...(current && {
-      switchMoves: computeKeyMovement(current, now, current.hashKeys(sample), popularity).moved,
-    }),
+    ...(current && { switchMoves: computeKeyMovement(current, now, sample, popularity).moved }),
     options: now.options,
     lookupCost: getLookupCost(now),
   };

@@ -3,7 +3,7 @@ import { isProblems } from '../../common/problem';
 import { computeBalance, fairShares } from './balance';
 import { predictLoads } from './load';
 import { computeMovement } from './movement';
-import type { Placement } from './types';
+import type { Placement } from './placement';
 
 /** Multipliers to try on all weights, because small integer weights are too coarse to tune. */
 const SCALES = [1, 2, 5, 10, 20, 50, 100];

@@ -1,8 +1,6 @@
-import type { Result } from '../../common/problem';
 import type { Jump } from './lookup/jump';
-import type { HashedKeys } from './lookup/lookup';
 import type { Rendezvous } from './lookup/rendezvous';
-import type { HashRing, Points } from './lookup/ring';
+import type { HashRing } from './lookup/ring';
 import type { LookupTable } from './lookup/table';
 
 /*
@@ -177,68 +175,3 @@ export interface Explanation {
 }
 
 export type Lookup = HashRing | LookupTable | Jump | Rendezvous;
-
-/**
- * The mapping of keys to a list of servers under one preset. Immutable: `withServers` returns a new
- * placement.
- */
-export interface Placement {
-  readonly preset: Preset;
-  readonly servers: readonly Server[];
-  /** All options, defaults filled in. */
-  readonly options: Options;
-  readonly assignment: Assignment | undefined;
-  readonly warnings: readonly Warning[];
-  readonly keyKind: KeyKind;
-  readonly keyOrigin: KeyOrigin;
-  /** Whether the program could get this key. Other keys have no owner. */
-  accepts(key: Uint8Array): boolean;
-  /** Returns an index into `servers`, or -1 if the key has no owner. */
-  ownerOf(key: Uint8Array): number;
-  /** Returns each key's owner in key order, with -1 for no owner. */
-  ownersOf(keys: readonly Uint8Array[]): Int32Array;
-  /**
-   * Hashes and sorts keys. The result can be reused by any placement with the same preset and
-   * options.
-   */
-  hashKeys(keys: readonly Uint8Array[]): HashedKeys;
-  /** Owners in the order of the *sorted hashes* (see `HashedKeys.order`). */
-  ownersOfHashed(hashed: HashedKeys): Int32Array;
-  /**
-   * Returns the owner's name in the program, or the partition, shard or hash if the key has
-   * no owner. A key that the program doesn't place by its hash gets `(random)` or `(round robin)`.
-   */
-  answerOf(key: Uint8Array): string;
-  explain(key: Uint8Array): Explanation;
-  /** The hash of a key, upper half first; the array is reused by the next call. */
-  hashInto(key: Uint8Array): Uint32Array;
-  /** Whether the hash alone determines an accepted, nonempty key's owner. If not, use `ownerOf`. */
-  readonly decidesByHash: boolean;
-  /** Formats a 32-bit position in the hash space as the program shows it, in hex. */
-  formatHash(position: number): string;
-  /** Returns a key's table cell, followed by any that the program retries. Empty without a table. */
-  cellsTried(key: Uint8Array): number[];
-  /** Returns up to `count` distinct servers after the owner, in fallback order. */
-  fallbacks(key: Uint8Array, count: number, distinctZones?: boolean): number[];
-  /**
-   * Returns each server's exact share of the hash space. Sums to 1 unless part of the space is
-   * unowned.
-   */
-  shares(): Float64Array;
-  /** The sorted ring points, or undefined if the placement is not a ring. */
-  readonly ring: Points | undefined;
-  /** The hash-to-server mapping, used to compute balance and movement. */
-  readonly lookup: Lookup;
-  /**
-   * Identifies the key hash. Lookups can be compared directly only if their placements have the
-   * same `hashName`.
-   */
-  readonly hashName: string;
-  /** Cells of a table (partitions, buckets, Maglev), each the index of its server or -1. */
-  readonly table: Int32Array | undefined;
-  /**
-   * Returns a placement with the same preset and different servers. Rings reuse the points of
-   * unchanged servers.
-   */
-  withServers(servers: readonly Server[]): Result<Placement>;
-}

@@ -2,8 +2,9 @@ import * as l10n from '@vscode/l10n';
 import { isProblems, type Result } from '../../common/problem';
 import { createPlacement } from './createPlacement';
 import { nameOf } from './members';
+import type { Placement } from './placement';
 import { parseServerText } from './serverText';
-import type { Options, Placement, Server } from './types';
+import type { Options, Server } from './types';
 
 /**
  * Hypothetical changes to a placement. Nothing is written. Servers are identified by name, or by

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { MAX_LINE_BYTES, readLines } from '../../../../src/cli/rings/keys';
+import { MAX_LINE_BYTES, parseKey, readLines } from '../../../../src/cli/rings/keys';
 
 /** Returns the lines of a text that arrives in chunks of `size` bytes. */
 async function linesOf(text: string | Uint8Array, size = Infinity): Promise<string[]> {
@@ -93,5 +93,21 @@ describe('readLines', () => {
       },
     );
     expect(order).toEqual(['give a', 'line a', 'done', 'give b', 'line b', 'done', 'done']);
+  });
+});
+
+describe('parseKey', () => {
+  it('converts UTF-8, UTF-16LE, hex and base64 keys to bytes', () => {
+    expect(parseKey('é', 'utf8')).toEqual(Buffer.of(0xc3, 0xa9));
+    expect(parseKey('é!', 'utf16le')).toEqual(Buffer.of(0xe9, 0, 0x21, 0));
+    expect(parseKey('00 fF', 'hex')).toEqual(Buffer.of(0, 255));
+    for (const key of ['', 'a', 'ab', 'abc', 'ключ'].map((text) => Buffer.from(text))) {
+      expect(parseKey(key.toString('base64'), 'base64')).toEqual(key);
+    }
+  });
+
+  it('reports the encoding of a malformed key', () => {
+    expect(parseKey('4', 'hex')).toMatch(/^Not hexadecimal/);
+    for (const text of ['a', 'a=b', 'ab!']) expect(parseKey(text, 'base64')).toMatch(/^Not base64/);
   });
 });

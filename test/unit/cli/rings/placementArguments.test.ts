@@ -1,14 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { parseKeyArgument } from '../../../../src/cli/rings/keys';
 import {
   parsePresetOptions,
-  requirePreset,
   problemsAsError,
+  requirePreset,
 } from '../../../../src/cli/rings/placementArguments';
 import { UsageError } from '../../../../src/cli/shared/command';
 import { ENSEMBLE_OPTIONS, parseConnectionOptions } from '../../../../src/cli/shared/ensemble';
 import { parseServerList } from '../../../../src/domain/rings/parseChoices';
-import type { KeyEncoding } from '../../../../src/domain/rings/placement/keyText';
 import type { Preset } from '../../../../src/domain/rings/placement/types';
 
 const preset = {
@@ -87,16 +85,6 @@ describe('argument parsing', () => {
     expect(requirePreset({ preset: 'hashring-npm' }).id).toBe('hashring-npm');
     expect(() => requirePreset({})).toThrow(UsageError);
     expect(() => requirePreset({ preset: 'nope' })).toThrow(/no preset named nope/);
-  });
-
-  it('decodes keys with the given --key-encoding', () => {
-    const hex = (text: string, name: KeyEncoding): string =>
-      Buffer.from(parseKeyArgument(text, name)).toString('hex');
-    expect(hex('é', 'utf8')).toBe('c3a9');
-    expect(hex('é', 'utf16le')).toBe('e900');
-    expect(hex('C3a9', 'hex')).toBe('c3a9');
-    expect(hex('w6k=', 'base64')).toBe('c3a9');
-    expect(() => parseKeyArgument('xy', 'hex')).toThrow(UsageError);
   });
 
   it.each([

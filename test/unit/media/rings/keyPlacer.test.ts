@@ -8,7 +8,6 @@ import { place, servers } from '../../domain/rings/placement/place';
 
 const listOf = (keys: RingKeyList['keys']): RingKeyList => ({
   type: 'keyList',
-  id: 1,
   label: '',
   message: '',
   total: 0,

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { layOutArcs, type Arc } from '../../../../media/rings/arcs';
+import { type Arc, layOutArcs } from '../../../../media/rings/arcs';
 import { computeDistribution, type Distribution } from '../../../../media/rings/distribution';
 import { KeyPlacer } from '../../../../media/rings/keyPlacer';
 import type { KeySummary } from '../../../../media/rings/placerMessages';
-import { summarizeRing, explainRing, explainWeight } from '../../../../media/rings/summary';
+import { explainRing, explainWeight, summarizeRing } from '../../../../media/rings/summary';
 import { sumOf } from '../../../../src/domain/common/arithmetic';
 import type { RingChoices } from '../../../../src/domain/rings/choices';
 import type { RingSnapshot, ToRingPage } from '../../../../src/protocol/ring';
 import { RingController } from '../../../../src/ui/rings/controller';
-import { toListedMembers, INITIAL_FEED_STATE } from '../../../../src/ui/rings/feed';
+import { INITIAL_FEED_STATE, toListedMembers } from '../../../../src/ui/rings/feed';
 import { servers } from '../../domain/rings/placement/place';
 
 const five = servers(5);
@@ -48,7 +48,7 @@ function snapshotFor(choices: Partial<RingChoices>): RingSnapshot {
 
 function keysOf(snapshot: RingSnapshot, pattern: string, exponent = 0): KeySummary {
   const placer = new KeyPlacer();
-  const list = { type: 'keyList', id: 1, label: '', message: '', total: 0 } as const;
+  const list = { type: 'keyList', label: '', message: '', total: 0 } as const;
   placer.setKeys({ ...list, keys: { pattern } });
   return placer.place({
     placement: snapshot.placement,

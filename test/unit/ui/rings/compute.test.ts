@@ -3,7 +3,7 @@ import { isProblems } from '../../../../src/domain/common/problem';
 import { encodeUtf8 } from '../../../../src/domain/common/textCoding';
 import type { RegisteredServer } from '../../../../src/domain/rings/discovery/member';
 import { createPlacement } from '../../../../src/domain/rings/placement/createPlacement';
-import type { Placement } from '../../../../src/domain/rings/placement/types';
+import type { Placement } from '../../../../src/domain/rings/placement/placement';
 import type { WhatIf } from '../../../../src/domain/rings/placement/whatIf';
 import type { PoolRing } from '../../../../src/domain/rings/proxies/pool';
 import { applyMessage } from '../../../../src/ui/rings/choices';
@@ -262,22 +262,31 @@ describe('key trace', () => {
     expect(computeKeyTrace(1, { typed: 'a' }, undefined).typed).toBeUndefined();
   });
 
-  it('places three sample keys, from the loaded keys if there are any, until a key is typed', () => {
+  it('places an example, from the loaded keys if there are any, until a key is typed', () => {
     const result = ringOf();
-    const { samples } = computeKeyTrace(1, { typed: '' }, result);
-    expect(samples).toHaveLength(3);
-    for (const { text, owner } of samples) expect(owner).toBe(result.now.ownerOf(encodeUtf8(text)));
+    const owner = result.now.ownerOf(encodeUtf8('user:42'));
+    expect(computeKeyTrace(1, { typed: '' }, result).example).toMatchObject({
+      key: 'user:42',
+      owner,
+    });
     const loaded = Array.from({ length: 500 }, (_, i) => `${i}-own`);
-    const own = computeKeyTrace(1, { typed: '', loaded }, result).samples;
-    expect(own.filter(({ text }) => loaded.includes(text))).toHaveLength(3);
-    expect(computeKeyTrace(1, { typed: 'a' }, result).samples).toEqual([]);
+    expect(computeKeyTrace(1, { typed: '', loaded }, result).example?.key).toBe('0-own');
+    expect(computeKeyTrace(1, { typed: 'a' }, result).example).toBeUndefined();
   });
 
-  it('uses addresses as samples if the program hashes client addresses, and refuses other keys', () => {
+  it('prefers an example that the what-if moves', () => {
+    const { now } = ringOf();
+    const loaded = [...'abcdefgh'].map((letter) => `${letter}-own-key`);
+    const [first, ...others] = loaded.map((key) => now.ownerOf(encodeUtf8(key)));
+    const owner = others.find((other) => other !== first) ?? -1;
+    const result = ringOf({ ...NOTHING, removed: [now.servers[owner]?.address ?? ''] });
+    const { example } = computeKeyTrace(1, { typed: '', loaded }, result);
+    expect(example).toMatchObject({ owner, movesTo: expect.any(Number) });
+  });
+
+  it('uses an address as the example if the program hashes client addresses, and refuses other keys', () => {
     const result = ringOf(NOTHING, 'nginx-ip-hash');
-    const { samples } = computeKeyTrace(1, { typed: '' }, result);
-    expect(samples.length).toBeGreaterThan(1);
-    expect(samples.filter(({ owner }) => owner < 0)).toEqual([]);
+    expect(computeKeyTrace(1, { typed: '' }, result).example?.owner).toBeGreaterThanOrEqual(0);
     const { typed } = computeKeyTrace(1, { typed: 'user:1' }, result);
     expect(typed).toMatchObject({ owner: -1, answer: 'not an IP address' });
   });
@@ -305,7 +314,6 @@ describe('ring settings', () => {
       options: {},
     });
     expect(applyMessage(choices, { type: 'setFormat', kind: 'nonsense' }).members).toEqual(members);
-    expect(applyMessage(choices, { type: 'ready' })).toBe(choices);
     const listed = { ...choices, members: { servers: [{ address: 'a:1' }, { address: 'b:1' }] } };
     expect(applyMessage(listed, { type: 'keepIds' }).members).toEqual({
       servers: [

@@ -12,14 +12,10 @@ import {
   describeMovement,
   explainMovement,
 } from '../../../../src/domain/rings/placement/movementCauses';
-import type { StripMark, Neighborhood } from '../../../../src/domain/rings/placement/neighborhood';
+import type { Neighborhood, StripMark } from '../../../../src/domain/rings/placement/neighborhood';
+import type { Placement } from '../../../../src/domain/rings/placement/placement';
 import { presets } from '../../../../src/domain/rings/placement/presets';
-import type {
-  Assignment,
-  Placement,
-  Preset,
-  Server,
-} from '../../../../src/domain/rings/placement/types';
+import type { Assignment, Preset, Server } from '../../../../src/domain/rings/placement/types';
 import { EMPTY_WHAT_IF, type WhatIf } from '../../../../src/domain/rings/placement/whatIf';
 import { computeRing, type RingResult } from '../../../../src/ui/rings/compute';
 import { toListedMembers } from '../../../../src/ui/rings/feed';

@@ -1,6 +1,6 @@
 import { encodeUtf8 } from '../../../common/textCoding';
-import { decodeKey } from '../keyText';
 import { murmur3 } from './murmur';
+import { decodeKey } from './words';
 
 const hashOf = (text: string): number => {
   const bytes = encodeUtf8(text);

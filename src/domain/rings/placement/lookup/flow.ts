@@ -10,7 +10,7 @@ import type { LookupTable } from './table';
  * Calls `add(before, after, share)` for each segment of the hash space. Owners are server indexes,
  * or -1 for none. Outflow and inflow may be reported separately, with -1 on the other side.
  */
-type Flow = (add: (before: number, after: number, share: number) => void) => void;
+export type Flow = (add: (before: number, after: number, share: number) => void) => void;
 
 /**
  * Computes the exact flow of hash space between two lookups that use the same key hash. Returns

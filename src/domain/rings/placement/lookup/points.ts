@@ -41,7 +41,7 @@ export interface PointRules {
 
 /** Generates `counts[i]` points for each member and sorts them into a ring. */
 export function buildPoints(
-  rules: PointRules,
+  rules: Pick<PointRules, 'bits' | 'tie' | 'write'>,
   members: readonly PlacedServer[],
   counts: readonly number[],
 ): Points {
@@ -65,7 +65,7 @@ export function buildPoints(
   };
 }
 
-export function newSink(rules: PointRules, total: number): Sink {
+export function newSink(rules: Pick<PointRules, 'bits'>, total: number): Sink {
   const lo = rules.bits === 64 ? new Uint32Array(total) : undefined;
   return { hi: new Uint32Array(total), lo, at: 0 };
 }

@@ -81,25 +81,10 @@ export class Rendezvous implements HashLookup {
     return shares;
   }
 
-  /** Yields servers in descending score order by repeatedly removing the winner. */
-  *walk(hi: number, lo: number): Generator<number> {
-    const out = new Set<number>();
-    while (out.size < this.members.length) {
-      const winner = this.#without(out).find(hi, lo);
-      out.add(winner);
-      yield winner;
-    }
-  }
-
-  #without(out: ReadonlySet<number>): Rendezvous {
-    if (out.size === 0) return this;
-    const kept = [...this.members.keys()].filter((i) => !out.has(this.members[i] ?? -1));
-    return new Rendezvous(
-      Int32Array.from(kept, (i) => this.members[i] ?? -1),
-      Float64Array.from(kept, (i) => this.weights[i] ?? 0),
-      Uint32Array.from(kept, (i) => this.hashHi[i] ?? 0),
-      Uint32Array.from(kept, (i) => this.hashLo[i] ?? 0),
-      this.weighted,
-    );
+  /** Lists the servers in descending score order. */
+  walk(hi: number, lo: number): number[] {
+    return this.scores(hi, lo)
+      .sort((a, b) => b.score - a.score)
+      .map(({ owner }) => owner);
   }
 }

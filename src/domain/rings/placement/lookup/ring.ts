@@ -1,4 +1,4 @@
-import { type HashLookup, NO_OWNER, type HashedKeys } from './lookup';
+import { type HashLookup, NO_OWNER } from './lookup';
 
 /** Ring points in ascending order. Among equal points, the tie winner comes first. */
 export interface Points {
@@ -78,31 +78,6 @@ export class HashRing implements HashLookup {
     }
     starts.fill(ends.length, bucket);
     return (this.#starts = starts);
-  }
-
-  sweep({ hi, lo }: HashedKeys): Int32Array {
-    const result = new Int32Array(hi.length);
-    const { hi: ends, lo: lows, owners } = this.ends;
-    const ownerAt = (i: number): number => {
-      const owner = owners[i < ends.length ? i : 0] ?? NO_OWNER;
-      return owner === NO_OWNER ? -1 : owner;
-    };
-    let at = 0;
-    for (let i = 0; i < hi.length;) {
-      const hash = hi[i] ?? 0;
-      const low = lo?.[i] ?? 0;
-      while (at < ends.length) {
-        const end = ends[at] ?? 0;
-        if (end > hash || (end === hash && (lows === undefined || (lows[at] ?? 0) >= low))) break;
-        at++;
-      }
-      const owner = ownerAt(at);
-      result[i++] = owner;
-      // Every hash below this end's upper 32 bits has the same owner.
-      const end = at < ends.length ? (ends[at] ?? 0) : SPACE;
-      while (i < hi.length && (hi[i] ?? 0) < end) result[i++] = owner;
-    }
-    return result;
   }
 
   shares(count: number): Float64Array {

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { Result } from '../../../common/problem';
+import { problem, type Result } from '../../../common/problem';
 import { crc32 } from '../hashes/crc';
 import { fnv1a32 } from '../hashes/fnv';
 import { toHex32 } from '../hashes/limbs';
@@ -178,13 +178,8 @@ function rangeArcs(input: Input): Result<Points> {
   };
   for (const range of ranges) {
     if (range.from < next) {
-      return [
-        {
-          code: 'assignment.overlap',
-          message: l10n.t('The range of "{0}" overlaps the one before it.', range.name),
-          where: 'assignment.ranges',
-        },
-      ];
+      const message = l10n.t('The range of "{0}" overlaps the one before it.', range.name);
+      return [problem('assignment.overlap', 'assignment.ranges', message)];
     }
     if (range.from > next) add(range.from - 1, -1);
     add(range.to, range.owner);

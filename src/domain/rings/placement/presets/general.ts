@@ -1,15 +1,17 @@
 import * as l10n from '@vscode/l10n';
-import type { Result } from '../../../common/problem';
+import { problem, type Result } from '../../../common/problem';
 import { encodeUtf8 } from '../../../common/textCoding';
 import { xxHash64 } from '../hashes/xxHash64';
 import { Jump } from '../lookup/jump';
-import { buildPoints, type PlacedServer } from '../lookup/points';
+import { buildPoints, type PlacedServer, type PointRules } from '../lookup/points';
 import { Rendezvous } from '../lookup/rendezvous';
 import { HashRing } from '../lookup/ring';
 import { LookupTable } from '../lookup/table';
+import { nameOf } from '../members';
 import type { Preset } from '../types';
 import { genericHashes, XXH64 } from './hashNames';
 import { choiceOption, integer, number, textValue } from './options';
+import { indexesOf, moduloRules } from './ringRules';
 import { type Definition, type Input, type KeyHash64, weightOf } from './rules';
 
 const hashOption = choiceOption(
@@ -19,8 +21,6 @@ const hashOption = choiceOption(
 );
 const keyHash = ({ options }: Input): KeyHash64 =>
   genericHashes[textValue(options, 'hash')] ?? XXH64;
-const indexes = (members: readonly PlacedServer[]): Int32Array =>
-  Int32Array.from(members, ({ index }) => index);
 
 function buildRendezvous(members: readonly PlacedServer[], weighted: boolean): Rendezvous {
   const hi = new Uint32Array(members.length);
@@ -33,7 +33,7 @@ function buildRendezvous(members: readonly PlacedServer[], weighted: boolean): R
     lo[i] = out[1] ?? 0;
   });
   const weights = Float64Array.from(members, (member) => (weighted ? weightOf(member) : 1));
-  return new Rendezvous(indexes(members), weights, hi, lo, weighted);
+  return new Rendezvous(indexesOf(members), weights, hi, lo, weighted);
 }
 
 const generic = (
@@ -61,7 +61,7 @@ export const general: readonly Definition[] = [
     }),
     rules: (input) => ({
       key: keyHash(input),
-      space: { kind: 'lookup', build: (members) => new Jump(indexes(members), false) },
+      space: { kind: 'lookup', build: (members) => new Jump(indexesOf(members), false) },
     }),
   },
   {
@@ -73,21 +73,14 @@ export const general: readonly Definition[] = [
       description: l10n.t(
         "Jump consistent hash with Java's rounding, which occasionally picks another bucket.",
       ),
-      options: [
-        choiceOption(
-          'hash',
-          l10n.t('Hash function for keys.'),
-          Object.keys(genericHashes),
-          'murmur3_128',
-        ),
-      ],
+      options: [{ ...hashOption, default: 'murmur3_128' }],
       source: 'google/guava Hashing.java',
       status: 'proved',
       picture: 'buckets',
     }),
     rules: (input) => ({
       key: keyHash(input),
-      space: { kind: 'lookup', build: (members) => new Jump(indexes(members), true) },
+      space: { kind: 'lookup', build: (members) => new Jump(indexesOf(members), true) },
     }),
   },
   {
@@ -176,10 +169,7 @@ export const general: readonly Definition[] = [
       picture: 'buckets',
       instability: 'modulo',
     }),
-    rules: (input) => ({
-      key: keyHash(input),
-      space: { kind: 'lookup', build: (members) => new LookupTable(indexes(members), 2 ** 64) },
-    }),
+    rules: (input) => moduloRules(keyHash(input)),
   },
   {
     preset: generic({
@@ -192,10 +182,7 @@ export const general: readonly Definition[] = [
       instability: 'modulo',
       comparisonOnly: true,
     }),
-    rules: () => ({
-      key: genericHashes['decimal'] ?? XXH64,
-      space: { kind: 'lookup', build: (members) => new LookupTable(indexes(members), 2 ** 64) },
-    }),
+    rules: () => moduloRules(genericHashes['decimal'] ?? XXH64),
   },
 ];
 
@@ -215,34 +202,22 @@ function boundedCells(
   factor: number,
 ): Result<Int32Array> {
   if (members.length * replicas > MAX_POINTS || members.length * partitions > MAX_WORK) {
-    return [
-      {
-        code: 'points.tooMany',
-        message: l10n.t('Too many points and partitions. Lower "replicas" or "partitions".'),
-        where: 'options.replicas',
-      },
-    ];
+    const message = l10n.t('Too many points and partitions. Lower "replicas" or "partitions".');
+    return [problem('points.tooMany', 'options.replicas', message)];
   }
+  const out = new Uint32Array(2);
+  const write: PointRules['write'] = ({ server }, count, sink) => {
+    for (let i = 0; i < count; i++) {
+      const name = encodeUtf8(`${i}:${nameOf(server)}`);
+      xxHash64(name, name.length, 0, out);
+      sink.hi[sink.at] = out[0] ?? 0;
+      if (sink.lo) sink.lo[sink.at] = out[1] ?? 0;
+      sink.at++;
+    }
+  };
   const ring = new HashRing(
     buildPoints(
-      {
-        bits: 64,
-        search: 'ge',
-        tie: 'last',
-        counts: () => [],
-        identity: ({ server }) => server.address,
-        label: ({ server }, index) => `${index}:${server.address}`,
-        write: ({ server }, count, sink) => {
-          const out = new Uint32Array(2);
-          for (let i = 0; i < count; i++) {
-            const name = encodeUtf8(`${i}:${server.name ?? server.address}`);
-            xxHash64(name, name.length, 0, out);
-            sink.hi[sink.at] = out[0] ?? 0;
-            if (sink.lo) sink.lo[sink.at] = out[1] ?? 0;
-            sink.at++;
-          }
-        },
-      },
+      { bits: 64, tie: 'last', write },
       members,
       members.map(() => replicas),
     ),
@@ -252,7 +227,6 @@ function boundedCells(
   const loads = new Map<number, number>();
   const number = new Uint8Array(8);
   const view = new DataView(number.buffer);
-  const out = new Uint32Array(2);
   return Int32Array.from({ length: partitions }, (_, partition) => {
     view.setUint32(0, partition, true);
     xxHash64(number, 8, 0, out);

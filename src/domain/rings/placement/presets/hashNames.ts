@@ -13,58 +13,62 @@ import { md5Word, md5Words } from '../hashes/md5';
 import { murmur2Memcached, murmur3, murmur3Memcached } from '../hashes/murmur';
 import { murmur3x64 } from '../hashes/murmur64';
 import { hsieh, javaHashCode, oneAtATime } from '../hashes/simple';
+import { decodeKey } from '../hashes/words';
 import { xxHash64 } from '../hashes/xxHash64';
-import { decodeKey } from '../keyText';
 import { hash32, type Hash32, hash64, type KeyHash32, type KeyHash64 } from './rules';
 
 export const MD5 = hash32('md5', md5Word);
 export const CRC32 = hash32('crc32', crc32);
 export const XXH64 = hash64('xxh64', (bytes, length, out) => xxHash64(bytes, length, 0, out));
-const CRC32_15 = hash32('crc32 (15 bits)', crc32Memcached, 2 ** 15);
+export const CRC32_15 = hash32('crc32 (15 bits)', crc32Memcached, 2 ** 15);
 
 const fnv = (name: string, hash: Hash32): KeyHash32 => ({
   ...hash32(name, hash),
   weakness: 'lastBytes',
 });
 
+const ONE_AT_A_TIME = hash32('one_at_a_time', oneAtATime);
 const shared: Record<string, KeyHash32> = {
-  one_at_a_time: hash32('one_at_a_time', oneAtATime),
-  md5: MD5,
-  crc32: CRC32_15,
-  crc32a: CRC32,
   fnv1_64: fnv('fnv1_64', fnv1Signed64),
   fnv1a_64: fnv('fnv1a_64', fnv1aSigned64),
   fnv1_32: fnv('fnv1_32', fnv1Signed32),
   fnv1a_32: fnv('fnv1a_32', fnv1aSigned32),
   murmur: hash32('murmur', murmur2Memcached),
-  jenkins: hash32('jenkins', jenkins),
 };
+const JENKINS = hash32('jenkins', jenkins);
 
 /** Key hashes by their name in twemproxy's `hash:` setting. */
 export const twemproxyHashes: Record<string, KeyHash32> = {
+  one_at_a_time: ONE_AT_A_TIME,
+  md5: MD5,
+  crc32: CRC32_15,
+  crc32a: CRC32,
   ...shared,
+  jenkins: JENKINS,
   crc16: hash32('crc16 (not masked)', crc16Twemproxy),
   hsieh: hash32('hsieh', hsieh),
 };
 
 /** Key hashes by their name in libmemcached's HASH behavior. "crc" is the 15-bit CRC-32. */
 export const libmemcachedHashes: Record<string, KeyHash32> = {
-  default: hash32('one_at_a_time', oneAtATime),
+  default: ONE_AT_A_TIME,
   md5: MD5,
   crc: CRC32_15,
-  fnv1_64: fnv('fnv1_64', fnv1Signed64),
-  fnv1a_64: fnv('fnv1a_64', fnv1aSigned64),
-  fnv1_32: fnv('fnv1_32', fnv1Signed32),
-  fnv1a_32: fnv('fnv1a_32', fnv1aSigned32),
-  murmur: hash32('murmur', murmur2Memcached),
+  ...shared,
   murmur3: hash32('murmur3', murmur3Memcached),
-  jenkins: hash32('jenkins', jenkins),
+  jenkins: JENKINS,
 };
 
 const fromStringHash =
   (hash: (text: string) => number): Hash32 =>
   (bytes, length) =>
     hash(decodeKey(bytes.subarray(0, length)));
+
+const javaFnv = (variant: '1' | '1a', bits: 32 | 64): KeyHash32 =>
+  fnv(
+    `fnv${variant}_${bits} of UTF-16`,
+    fromStringHash((text) => fnvUnits(text, variant, bits)),
+  );
 
 /**
  * Key hashes by their name in spymemcached's DefaultHashAlgorithm. As in Java, the native and FNV
@@ -74,22 +78,10 @@ export const spymemcachedHashes: Record<string, KeyHash32> = {
   KETAMA_HASH: MD5,
   NATIVE_HASH: hash32('String.hashCode', fromStringHash(javaHashCode)),
   CRC_HASH: CRC32_15,
-  FNV1_64_HASH: fnv(
-    'fnv1_64 of UTF-16',
-    fromStringHash((text) => fnvUnits(text, '1', 64)),
-  ),
-  FNV1A_64_HASH: fnv(
-    'fnv1a_64 of UTF-16',
-    fromStringHash((text) => fnvUnits(text, '1a', 64)),
-  ),
-  FNV1_32_HASH: fnv(
-    'fnv1_32 of UTF-16',
-    fromStringHash((text) => fnvUnits(text, '1', 32)),
-  ),
-  FNV1A_32_HASH: fnv(
-    'fnv1a_32 of UTF-16',
-    fromStringHash((text) => fnvUnits(text, '1a', 32)),
-  ),
+  FNV1_64_HASH: javaFnv('1', 64),
+  FNV1A_64_HASH: javaFnv('1a', 64),
+  FNV1_32_HASH: javaFnv('1', 32),
+  FNV1A_32_HASH: javaFnv('1a', 32),
 };
 
 /** Zero-extends a 32-bit hash to 64 bits. */

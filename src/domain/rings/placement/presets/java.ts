@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { doublePoints, equal, float32Points } from './counts';
 import { MD5, spymemcachedHashes } from './hashNames';
-import { choiceOption, number, textValue, integer } from './options';
-import { md5Ring } from './ringRules';
+import { choiceOption, integer, number, textValue } from './options';
+import { hashedRing, md5Ring } from './ringRules';
 import { type Definition, type Input, type PlacementRules, weightOf } from './rules';
-import { hashPoints, type VnodePrefix, withoutMemcachedPort } from './vnodes';
+import { type VnodePrefix, withoutMemcachedPort } from './vnodes';
 
 /** Java and Scala clients keep the ring in a TreeMap, so the last server wins a point collision. */
 const last = { tie: 'last' } as const;
@@ -17,18 +17,7 @@ function spymemcached({ options, members }: Input): PlacementRules {
   if (members.some((member) => weightOf(member) !== 1)) {
     return md5Ring(key, name, float32Points, last);
   }
-  if (key === MD5) return md5Ring(key, name, equal(160), last);
-  const points = {
-    bits: 32 as const,
-    search: 'ge' as const,
-    tie: 'last' as const,
-    counts: equal(160),
-    ...hashPoints(name, key.hash),
-  };
-  return {
-    key,
-    space: { kind: 'ring', points: { ...points, identity: (m) => `single ${name(m)}` } },
-  };
+  return key === MD5 ? md5Ring(key, name, equal(160), last) : hashedRing(key, name, 160, 'last');
 }
 
 export const java: readonly Definition[] = [

@@ -1,21 +1,18 @@
 import * as l10n from '@vscode/l10n';
 import type { PlacedServer } from '../lookup/points';
-import { LookupTable } from '../lookup/table';
 import type { Preset, Warning } from '../types';
-import { equal, float32Points, libketamaPoints } from './counts';
+import { float32Points, libketamaPoints } from './counts';
 import { libmemcachedHashes, MD5 } from './hashNames';
 import { choiceOption, textValue } from './options';
-import { md5Ring } from './ringRules';
+import { hashedRing, md5Ring, moduloRules } from './ringRules';
 import {
-  type BuiltPlacement,
   type Definition,
-  type Hash32,
   type Input,
   type KeyHash32,
   type PlacementRules,
   weightOf,
 } from './rules';
-import { hashPoints, splitHostPort, type VnodePrefix, withoutMemcachedPort } from './vnodes';
+import { splitHostPort, type VnodePrefix, withoutMemcachedPort } from './vnodes';
 
 const hashOption = choiceOption(
   'hash',
@@ -62,23 +59,12 @@ function ketama(input: Input, name: VnodePrefix): PlacementRules {
   if (input.members.some((member) => weightOf(member) > 1)) {
     return md5Ring(key, name, float32Points);
   }
-  return { key, space: { kind: 'ring', points: singlePoints(name, key.hash) } };
+  return hashedRing(key, name, 100, 'first');
 }
-
-const singlePoints = (name: VnodePrefix, hash: Hash32) => ({
-  bits: 32 as const,
-  search: 'ge' as const,
-  tie: 'first' as const,
-  counts: equal(100),
-  ...hashPoints(name, hash),
-  // Weighted mode generates different points from the same name, so the prefix prevents their
-  // reuse.
-  identity: (member: PlacedServer) => `single ${name(member)}`,
-});
 
 const MAX_RING_SERVERS = 100;
 
-const warnAboutSize = ({ members }: BuiltPlacement): Warning | undefined =>
+const warnAboutSize = (members: readonly PlacedServer[]): Warning | undefined =>
   members.length > MAX_RING_SERVERS
     ? {
         code: 'libmemcached.limit',
@@ -127,20 +113,7 @@ export const libmemcached: readonly Definition[] = [
         consistentPreset: 'libmemcached-ketama',
       },
     ),
-    rules: (input) => {
-      const key = keyHash(input);
-      return {
-        key,
-        space: {
-          kind: 'lookup',
-          build: (members) =>
-            new LookupTable(
-              Int32Array.from(members, ({ index }) => index),
-              key.range,
-            ),
-        },
-      };
-    },
+    rules: (input) => moduloRules(keyHash(input)),
   },
   {
     preset: {

@@ -7,7 +7,7 @@ import { LookupTable } from '../lookup/table';
 import { isUp } from '../members';
 import type { Options } from '../types';
 import { perWeight } from './counts';
-import { CRC32 } from './hashNames';
+import { CRC32, CRC32_15 } from './hashNames';
 import { textOption, textValue } from './options';
 import { weightedCells } from './ringRules';
 import { type Definition, hash32, type PlacementRules } from './rules';
@@ -180,11 +180,7 @@ export const nginx: readonly Definition[] = [
     },
     integerWeights: true,
     rules: ({ all, options }) =>
-      createModuloRules(
-        all,
-        { key: hash32('crc32 (15 bits)', crc32Memcached, 2 ** 15), ...readKey(options) },
-        rehashKey,
-      ),
+      createModuloRules(all, { key: CRC32_15, ...readKey(options) }, rehashKey),
   },
   {
     preset: {
@@ -199,7 +195,7 @@ export const nginx: readonly Definition[] = [
       consistentPreset: 'nginx-consistent',
     },
     integerWeights: true,
-    warn: ({ members }) =>
+    warn: (members) =>
       members.length > 1
         ? {
             code: 'ipHash.prefix',

@@ -1,6 +1,8 @@
 import type { PlacedServer, PointRules } from '../lookup/points';
-import type { KeyHash, PlacementRules } from './rules';
-import { type VnodePrefix, md5Points } from './vnodes';
+import { LookupTable } from '../lookup/table';
+import { equal } from './counts';
+import type { KeyHash, KeyHash32, PlacementRules } from './rules';
+import { hashPoints, md5Points, type VnodePrefix } from './vnodes';
 
 /**
  * Rules for a ketama-style ring with four points per MD5 digest. By default, a key maps to the
@@ -29,3 +31,26 @@ export function weightedCells(members: readonly PlacedServer[]): Int32Array {
     ),
   );
 }
+
+/** Rules for a ring with `count` points per server, each the key hash of a virtual node name. */
+export function hashedRing(
+  key: KeyHash32,
+  name: VnodePrefix,
+  count: number,
+  tie: PointRules['tie'],
+): PlacementRules {
+  const points = { ...hashPoints(name, key.hash), counts: equal(count), tie };
+  // With weights, the same name gives MD5 points instead, so the prefix prevents their reuse.
+  const identity = (member: PlacedServer) => `single ${name(member)}`;
+  return { key, space: { kind: 'ring', points: { ...points, bits: 32, search: 'ge', identity } } };
+}
+
+/** Returns the index of each member, as the cells of a table or the buckets of jump hash. */
+export const indexesOf = (members: readonly PlacedServer[]): Int32Array =>
+  Int32Array.from(members, ({ index }) => index);
+
+/** Rules for the hash modulo the number of servers. */
+export const moduloRules = (key: KeyHash): PlacementRules => ({
+  key,
+  space: { kind: 'lookup', build: (members) => new LookupTable(indexesOf(members), key.range) },
+});

@@ -1,16 +1,7 @@
 import type { Result } from '../../../common/problem';
 import type { Limbs } from '../hashes/limbs';
 import type { PlacedServer, PointRules } from '../lookup/points';
-import type {
-  Assignment,
-  KeyKind,
-  KeyOrigin,
-  Options,
-  Preset,
-  Lookup,
-  Placement,
-  Warning,
-} from '../types';
+import type { Assignment, KeyKind, KeyOrigin, Lookup, Options, Preset, Warning } from '../types';
 
 /** Hashes the first `length` bytes. `Hash64` writes its two halves to `out`. */
 export type Hash32 = (bytes: Uint8Array, length: number) => number;
@@ -86,7 +77,7 @@ export interface Definition {
   readonly integerWeights?: boolean;
   readonly rules: (input: Input) => Result<PlacementRules>;
   /** Returns a caveat that is specific to the program, if one applies. */
-  readonly warn?: (placement: BuiltPlacement) => Warning | undefined;
+  readonly warn?: (members: readonly PlacedServer[]) => Warning | undefined;
   /** Set for load-balancing policies. */
   readonly routing?: Routing;
 }
@@ -114,13 +105,3 @@ export const hash64 = (name: string, hash: Hash64): KeyHash64 => ({
 });
 
 export const weightOf = (member: PlacedServer): number => member.server.weight ?? 1;
-
-/** A placement together with what it was built from. */
-export interface BuiltPlacement extends Placement {
-  readonly rules: PlacementRules;
-  /** The active servers. For rings, `counts` holds each server's point count. */
-  readonly members: readonly PlacedServer[];
-  readonly counts: readonly number[];
-  /** Returns how the program picks a server for a key that it doesn't place by its hash. */
-  fallbackFor(key: Uint8Array): PlacementRules['fallback'];
-}

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { createPlacement } from '../../../../../src/domain/rings/placement/createPlacement';
-import { parseKey } from '../../../../../src/domain/rings/placement/keyText';
 import { presets } from '../../../../../src/domain/rings/placement/presets';
 import type { Options, Server } from '../../../../../src/domain/rings/placement/types';
 import { bytesOf } from './fixtures';
@@ -138,23 +137,6 @@ describe('input validation', () => {
     ],
   ])('rejects %s', (_, preset, list, options, assignment, expected) => {
     expect(problems(preset, list, options, assignment)).toEqual([expected]);
-  });
-
-  it('reports the encoding of a malformed key', () => {
-    expect(parseKey('4', 'hex')).toMatchObject([{ code: 'key.hex' }]);
-    expect(parseKey('a', 'base64')).toMatchObject([{ code: 'key.base64' }]);
-  });
-});
-
-describe('parseKey', () => {
-  it('converts UTF-8, UTF-16LE, hex and base64 keys to bytes', () => {
-    expect(parseKey('é')).toEqual(Uint8Array.of(0xc3, 0xa9));
-    expect(parseKey('é!', 'utf16le')).toEqual(Uint8Array.of(0xe9, 0, 0x21, 0));
-    expect(parseKey('00 fF', 'hex')).toEqual(Uint8Array.of(0, 255));
-    for (const text of ['', 'a', 'ab', 'abc', 'ключ']) {
-      const base64 = Buffer.from(text).toString('base64');
-      expect(parseKey(base64, 'base64')).toEqual(bytesOf(text));
-    }
   });
 });
 

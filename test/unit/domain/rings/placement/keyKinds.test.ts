@@ -52,7 +52,6 @@ describe('client addresses as keys', () => {
     const keys = [bytesOf('user:1')];
     expect(placement.keyKind).toBe('address');
     expect([...placement.ownersOf(keys)]).toEqual([-1]);
-    expect([...placement.ownersOfHashed(placement.hashKeys(keys))]).toEqual([-1]);
   });
 
   it('does not rate ip_hash on keys that are not addresses', () => {
@@ -115,7 +114,7 @@ describe('keys without a fixed owner', () => {
     const { owner, cell, fallbacks, sentence, unplaced } = placement.explain(empty);
     expect([owner, cell, fallbacks, sentence]).toEqual([-1, undefined, [], unplaced]);
     expect(sentence).toContain(how);
-    expect([...placement.ownersOfHashed(placement.hashKeys([empty]))]).toEqual([-1]);
+    expect([...placement.ownersOf([empty])]).toEqual([-1]);
     expect(placement.explain(bytesOf('a')).unplaced).toBeUndefined();
   });
 

@@ -24,17 +24,17 @@ describe('balance', () => {
       variation: Math.sqrt(1 / 6),
     });
     expect(computeBalance([1, 2, 3], [1, 2, 3]).maxOverMean).toBeCloseTo(1, 12);
+    expect(computeBalance([2, 0, 1], [1, 0, 1]).maxOverMean).toBeCloseTo(4 / 3, 12);
     expect(computeBalance([])).toEqual({ maxOverMean: 1, minOverMean: 1, variation: 0 });
   });
 
   it('counts keys per server, optionally weighted by popularity', () => {
     const placement = place('rendezvous', servers(4));
-    const hashed = placement.hashKeys(keys);
-    const loads = computeKeyLoads(placement, hashed);
+    const loads = computeKeyLoads(placement, keys);
     expect(loads.reduce((sum, load) => sum + load, 0)).toBe(keys.length);
     const popular = keys.map((_, i) => (i === 7 ? 5 : 0));
     const owner = placement.ownerOf(keys[7] ?? new Uint8Array());
-    expect([...computeKeyLoads(placement, hashed, popular)]).toEqual(
+    expect([...computeKeyLoads(placement, keys, popular)]).toEqual(
       [0, 1, 2, 3].map((i) => (i === owner ? 5 : 0)),
     );
   });
@@ -72,7 +72,7 @@ describe('movement', () => {
     const after = ok(before.withServers(servers(11)));
     expect(computeMovement(before, after).moved).toBeCloseTo(10 / 11, 12);
     // 60,060 is a multiple of 110, so every residue occurs equally often.
-    const { moved } = computeKeyMovement(before, after, before.hashKeys(decimals));
+    const { moved } = computeKeyMovement(before, after, decimals);
     expect(moved).toBeCloseTo(10 / 11, 12);
   });
 
@@ -118,10 +118,9 @@ describe('movement', () => {
   it('weights keys by popularity', () => {
     const before = place('rendezvous', servers(3));
     const after = ok(before.withServers(servers(2)));
-    const hashed = before.hashKeys(keys);
     const gone = keys.findIndex((key) => before.ownerOf(key) === 2);
     const popular = keys.map((_, i) => (i === gone ? 3 : 0));
-    expect(computeKeyMovement(before, after, hashed, popular)).toMatchObject({
+    expect(computeKeyMovement(before, after, keys, popular)).toMatchObject({
       moved: 1,
       error: 0,
     });

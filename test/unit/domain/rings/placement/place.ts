@@ -1,6 +1,7 @@
 import { isProblems } from '../../../../../src/domain/common/problem';
 import { createPlacement } from '../../../../../src/domain/rings/placement/createPlacement';
-import type { Options, Placement, Server } from '../../../../../src/domain/rings/placement/types';
+import type { Placement } from '../../../../../src/domain/rings/placement/placement';
+import type { Options, Server } from '../../../../../src/domain/rings/placement/types';
 
 /** Creates a placement, and throws if the input is invalid. */
 export function place(

@@ -2,7 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sampleKey } from '../../../../../src/domain/rings/placement/keyKinds';
 import { computeMovement } from '../../../../../src/domain/rings/placement/movement';
-import type { Options, Placement, Server } from '../../../../../src/domain/rings/placement/types';
+import type { Placement } from '../../../../../src/domain/rings/placement/placement';
+import type { Options, Server } from '../../../../../src/domain/rings/placement/types';
 import { usablePresets } from '../../../../../src/ui/rings/presetChoice';
 import { effort } from '../../../../tools/long';
 import { bytesOf } from './fixtures';
@@ -133,25 +134,6 @@ describe('placement properties', () => {
       runs,
     );
   });
-
-  it.each([...rings, ...others])(
-    '%s: sweeping sorted hashes matches individual lookups',
-    (preset, options) => {
-      fc.assert(
-        fc.property(weightedMemberships, (list) => {
-          const placement = place(preset, list, options);
-          const hashed = placement.hashKeys(keys);
-          const swept = placement.ownersOfHashed(hashed);
-          const each = Array.from(hashed.order, (i) =>
-            placement.ownerOf(keys[i] ?? new Uint8Array()),
-          );
-          // Compare as strings, which is much faster than element by element.
-          expect(swept.join()).toBe(each.join());
-        }),
-        runs,
-      );
-    },
-  );
 
   const evenHashes = (preset: string): boolean =>
     !/^(twemproxy-modula|libmemcached-(modula|ketama)|textbook-modulo)$/.test(preset);

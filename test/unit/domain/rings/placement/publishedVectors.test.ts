@@ -3,7 +3,8 @@ import { toHex64 } from '../../../../../src/domain/rings/placement/hashes/limbs'
 import { murmur2 } from '../../../../../src/domain/rings/placement/hashes/murmur';
 import { compositeIdHash } from '../../../../../src/domain/rings/placement/hashes/solr';
 import { jumpBucket } from '../../../../../src/domain/rings/placement/lookup/jump';
-import type { Options, Placement, Server } from '../../../../../src/domain/rings/placement/types';
+import type { Placement } from '../../../../../src/domain/rings/placement/placement';
+import type { Options, Server } from '../../../../../src/domain/rings/placement/types';
 import { bytesOf, published } from './fixtures';
 import { addresses, place } from './place';
 

@@ -5,12 +5,13 @@ import { computeBalance } from '../../../../../src/domain/rings/placement/balanc
 import { createPlacement } from '../../../../../src/domain/rings/placement/createPlacement';
 import { predictLoads } from '../../../../../src/domain/rings/placement/load';
 import { computeMovement } from '../../../../../src/domain/rings/placement/movement';
+import type { Placement } from '../../../../../src/domain/rings/placement/placement';
 import {
   evaluateStrategies,
   type Strategy,
 } from '../../../../../src/domain/rings/placement/strategies';
 import { suggestWeights } from '../../../../../src/domain/rings/placement/suggestWeights';
-import type { Options, Placement, Server } from '../../../../../src/domain/rings/placement/types';
+import type { Options, Server } from '../../../../../src/domain/rings/placement/types';
 import {
   applyWhatIf,
   isEmptyWhatIf,

@@ -3,7 +3,7 @@ import { readPlan } from '../../../../../src/domain/capacity/plan/document';
 import { isProblems } from '../../../../../src/domain/common/problem';
 import { createPlacement } from '../../../../../src/domain/rings/placement/createPlacement';
 import { computeMovement } from '../../../../../src/domain/rings/placement/movement';
-import type { Placement } from '../../../../../src/domain/rings/placement/types';
+import type { Placement } from '../../../../../src/domain/rings/placement/placement';
 
 // These limits matter because ring files, plans and pool files are evaluated as soon as they are
 // opened.

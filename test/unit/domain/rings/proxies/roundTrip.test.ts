@@ -36,7 +36,7 @@ it.each<[string, Options]>([
     place(id, servers, options),
     place(pool.preset, pool.servers, pool.options),
   ];
-  const keys = sampleKeys(500, before, after);
+  const keys = sampleKeys(500, before.keyKind, after.keyKind);
   // Compare addresses, because the HAProxy file adds names to unnamed servers.
   const addresses = (placement: typeof before) =>
     keys.map((key) => placement.servers[placement.ownerOf(key)]?.address);
