@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { UndoFiles } from '../../../src/services/znodes/undo/undoFiles';
 import { OpCode } from '../../../src/zk/wire/protocol';
-import { clickHouseTree, type FixtureTree, solrState, solrTree } from '../../fixtures/applications';
+import { clickHouseTree, solrState, solrTree, type FixtureTree } from '../../fixtures/applications';
 import { effort } from '../../tools/long';
 import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
@@ -18,7 +18,7 @@ import {
   type Tree,
   type Witnesses,
 } from './changeScene';
-import { type BulkWriter, type Operation, TARGET_NAME, undoLast, WRITERS } from './changeWriters';
+import { TARGET_NAME, undoLast, WRITERS, type BulkWriter, type Operation } from './changeWriters';
 
 /**
  * Tests the bulk writers against the safety rules, on a real server. `npm test` runs each rule once

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { AWKWARD_NAMES } from '../../fixtures/unusualZnodes';
-import { type Kazoo, startKazoo } from '../../tools/kazoo.mjs';
+import { startKazoo, type Kazoo } from '../../tools/kazoo.mjs';
 import { saveConnections } from '../../tools/savedConnections';
 import { emptyServer } from '../emptyServer';
 import { parseJsonLines, zkwInProcess, zkwInShell } from '../zkwProcess';

@@ -3,15 +3,15 @@ import type { Hazard } from '../../../../src/domain/applications/common/hazard';
 import {
   bookKeeperTree,
   clickHouseTree,
-  type FixtureTree,
   hbaseTree,
   kafkaTree,
   mount,
   patroniTree,
   solrState,
   solrTree,
+  type FixtureTree,
 } from '../../../fixtures/applications';
-import { check, create, remove, set, type Step, summarize } from './scenario';
+import { check, create, remove, set, summarize, type Step } from './scenario';
 
 /** Per application: a znode whose deletion destroys data, relative to the root, and the command. */
 const APPLICATIONS = [

@@ -1,3 +1,4 @@
+/** Every znode that offers a ring must draw one, with no choice but that of a topic or service. */
 import { describe, expect, it, vi } from 'vitest';
 import { hasRing, isRingPath } from '../../../../src/domain/rings/discovery/detect';
 import { findRings, leadsToRing } from '../../../../src/domain/rings/discovery/findRings';

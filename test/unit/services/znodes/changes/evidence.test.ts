@@ -7,8 +7,8 @@ import type {
 } from '../../../../../src/services/znodes/changes/changePlan';
 import {
   commitChange,
-  type Review,
   reviewChange,
+  type Review,
 } from '../../../../../src/services/znodes/changes/pipeline';
 import { planDelete } from '../../../../../src/services/znodes/changes/plans/deletePlan';
 import type { ZkClient } from '../../../../../src/zk/api/client';
@@ -16,13 +16,13 @@ import { ZkError } from '../../../../../src/zk/api/errors';
 import {
   bookKeeperTree,
   clickHouseTree,
-  type FixtureTree,
   hbaseTree,
   kafkaTree,
   mount,
   patroniTree,
   solrState,
   solrTree,
+  type FixtureTree,
 } from '../../../../fixtures/applications';
 import { bytes, path } from '../../../../integration/engineSupport';
 import { without } from '../../../domain/applications/scenario';
