@@ -4,8 +4,8 @@ import type { Logger } from '../base/logger';
 import type { ClientFactory, ZkClient, ZkReader } from './api/client';
 import type { ClientOptions, Credential } from './api/clientOptions';
 import { Writer, type WriteEntry } from './api/writer';
+import type { ZnodeChange } from './cache/cacheEntries';
 import { ZnodeCache } from './cache/znodeCache';
-import type { ZnodeChange } from './cache/znodeChange';
 
 /** A batch of changes to the cached znodes of one connection. */
 export interface SessionChanges {

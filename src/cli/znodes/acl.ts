@@ -15,14 +15,14 @@ import { defineCommand, EXIT, UsageError } from '../shared/command';
 import { CONNECTION, createRateLimiter, PATH, withEnsemble } from '../shared/ensemble';
 import { formatName, print, printError, printJson } from '../shared/output';
 import { progress } from '../shared/progress';
-import { parseAclArgument, parseGranteeArgument } from './aclArgument';
+import { parseAclArgument, parseGranteeArgument } from './arguments';
 import {
   IF_VERSION_OPTION,
   parseIfVersion,
   runWrite,
   WRITE_OPTIONS,
   type WriteContext,
-} from './runWrite';
+} from './runChange';
 import { startReading, UnreadableReporter } from './subtreeReading';
 
 export const command = defineCommand({

@@ -24,7 +24,7 @@ import {
 import { CodedError } from '../shared/failure';
 import { printError } from '../shared/output';
 import { progress } from '../shared/progress';
-import { runWrite, WRITE_OPTIONS, type WriteContext } from './runWrite';
+import { runWrite, WRITE_OPTIONS, type WriteContext } from './runChange';
 import { startReading } from './subtreeReading';
 
 export const command = defineCommand({

@@ -11,9 +11,8 @@ import {
 import { defineCommand, UsageError, type OptionValues } from '../shared/command';
 import { CONNECTION, parsePathArgument, PATH, withEnsemble } from '../shared/ensemble';
 import { CodedError } from '../shared/failure';
-import { parseAclArgument } from './aclArgument';
-import { runWrite, WRITE_OPTIONS } from './runWrite';
-import { NULL_OPTION, readValue } from './valueInput';
+import { NULL_OPTION, parseAclArgument, readValue } from './arguments';
+import { runWrite, WRITE_OPTIONS } from './runChange';
 
 const MODE_OPTIONS = {
   sequential: {

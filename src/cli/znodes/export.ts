@@ -26,8 +26,8 @@ import { adviseOnPermission } from '../shared/errorText';
 import { describeFileError, isFileError } from '../shared/fileError';
 import { print, printError, printJson, printSummary, reported } from '../shared/output';
 import { progress } from '../shared/progress';
-import { dataJson } from './dataJson';
 import { startReading } from './subtreeReading';
+import { dataJson } from './znodeJson';
 
 const STOP_SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 /** After this long, the summary mentions that the rate can be raised. */

@@ -5,8 +5,7 @@ import { NULL_DATA } from '../../zk/wire/nullData';
 import { defineCommand, EXIT, JSON_OPTION } from '../shared/command';
 import { CONNECTION, ENSEMBLE_OPTIONS, PATH, withEnsemble } from '../shared/ensemble';
 import { printError, printJson, write } from '../shared/output';
-import { dataJson } from './dataJson';
-import { statJson } from './znodeText';
+import { dataJson, statJson } from './znodeJson';
 
 export const command = defineCommand({
   summary: l10n.t('Print the value of a znode'),

@@ -11,7 +11,7 @@ import { defineCommand, EXIT, JSON_ALWAYS_OPTION, UsageError } from '../shared/c
 import { parsePathArgument } from '../shared/ensemble';
 import { isoTime, printError, printJson, printSummary } from '../shared/output';
 import { progress } from '../shared/progress';
-import { dataJson } from './dataJson';
+import { dataJson } from './znodeJson';
 
 const USAGE = '<folder>... <path>';
 

@@ -18,7 +18,7 @@ import {
 import { formatName, isoTime, print } from '../shared/output';
 import { progress } from '../shared/progress';
 import { startReading, UnreadableReporter } from './subtreeReading';
-import { statJson } from './znodeText';
+import { statJson } from './znodeJson';
 
 export const command = defineCommand({
   summary: l10n.t('List the children of a znode'),

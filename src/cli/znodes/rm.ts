@@ -17,9 +17,9 @@ import { adviseOnPattern } from '../shared/errorText';
 import { CodedError } from '../shared/failure';
 import { printError } from '../shared/output';
 import { progress } from '../shared/progress';
-import { IF_VERSION_OPTION, parseIfVersion, runWrite, WRITE_OPTIONS } from './runWrite';
+import { readStandardInput } from './arguments';
+import { IF_VERSION_OPTION, parseIfVersion, runWrite, WRITE_OPTIONS } from './runChange';
 import { startReading } from './subtreeReading';
-import { readStandardInput } from './valueInput';
 
 export const command = defineCommand({
   summary: l10n.t('Delete znodes or subtrees'),

@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { hostname } from 'node:os';
 import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
 import { silentLogger } from '../../base/logger';
@@ -5,12 +7,12 @@ import { UserError } from '../../base/userError';
 import { compareInTree } from '../../domain/znodes/names';
 import { isWithin, SYSTEM, type ZPath } from '../../domain/znodes/path';
 import type {
-  ChangePlan,
-  WriteCounts,
   ApplyOutcome,
+  ChangePlan,
   ChangeSet,
-  Refusal,
   ChangeTarget,
+  Refusal,
+  WriteCounts,
 } from '../../services/znodes/changes/changePlan';
 import {
   describeRecreated,
@@ -36,15 +38,19 @@ import { shortIdOf, UndoFiles, type UndoFilesOptions } from '../../services/znod
 import type { ZkClient } from '../../zk/api/client';
 import { canonicalAddress, chrootOf } from '../../zk/api/connectString';
 import { Writer } from '../../zk/api/writer';
-import { EXIT, type OptionValues, UsageError } from '../shared/command';
+import { EXIT, JSON_OPTION, UsageError, type OptionValues } from '../shared/command';
 import { CONFIRM_OPTION, confirmChange } from '../shared/confirmation';
 import { requireChroot, requireWritableServer } from '../shared/connect';
-import { createRateLimiter, type Ensemble, type EnsembleValues } from '../shared/ensemble';
+import {
+  createRateLimiter,
+  ENSEMBLE_OPTIONS,
+  type Ensemble,
+  type EnsembleValues,
+} from '../shared/ensemble';
 import { type CommandFailure, ERROR_CODES } from '../shared/failure';
-import { formatChange, printError, reported, write } from '../shared/output';
+import { formatChange, printError, printSummary, reported, write } from '../shared/output';
 import { progress } from '../shared/progress';
 import { undoFolder } from '../shared/stateFolder';
-import { identifyTerminal } from '../shared/terminalId';
 
 const group = l10n.t('Safety options:');
 
@@ -351,4 +357,103 @@ export function formatChanges(
     ...deletes.map(({ path }) => ({ change: 'delete' as const, path })),
   ].sort((a, b) => compareInTree(a.path, b.path));
   return lines.map(({ change, path }) => formatChange(change, path, json)).join('');
+}
+
+/** The options of the commands that write at once, such as `set` and `rm`. */
+export const WRITE_OPTIONS = {
+  'dry-run': { type: 'boolean', help: l10n.t('only print what would change') },
+  ...JSON_OPTION,
+  ...CHANGE_OPTIONS,
+  ...ENSEMBLE_OPTIONS,
+} as const;
+
+export const IF_VERSION_OPTION = {
+  'if-version': {
+    type: 'string',
+    value: 'number',
+    help: l10n.t('require this znode version'),
+  },
+} as const;
+
+/**
+ * Parses `--if-version`. A version is a signed 32-bit counter, so it is negative after an overflow.
+ * @throws UsageError if it is not an integer
+ */
+export function parseIfVersion(values: OptionValues<typeof IF_VERSION_OPTION>): number | undefined {
+  const text = values['if-version'];
+  if (text === undefined) return undefined;
+  if (!/^-?\d{1,10}$/.test(text)) throw new UsageError(l10n.t('--if-version takes a number'));
+  return Number(text);
+}
+
+export interface WriteContext extends ChangeContext {
+  readonly values: OptionValues<typeof WRITE_OPTIONS>;
+  /** More properties for `--json`. */
+  readonly json?: object;
+}
+
+/**
+ * Runs the change pipeline without a preview, or only the preview with `--dry-run`. Warnings go to
+ * stderr. Stdout gets the path of a created znode, or the result as JSON.
+ * @returns the exit code, which is nonzero if any znode was skipped or the change stopped early
+ * @throws UsageError before writing, if a risk requires a flag that was not given
+ */
+export async function runWrite(
+  plan: ChangePlan<ChangeOutcome & { readonly path?: ZPath }>,
+  context: WriteContext,
+): Promise<number> {
+  const { values } = context;
+  const review = await checkChange(plan, context, !values['dry-run']);
+  // Inheriting the ACL is the documented default here, so it needs no warning.
+  const warnings = new Map([...review.warnings].filter(([kind]) => kind !== 'aclInherited'));
+  printReview({ ...review, warnings }, context);
+  const missing = findMissingFlags(review, context);
+  const { refused } = review.changes;
+  const unwritten = {
+    code: refused.length > 0 ? EXIT.failed : EXIT.ok,
+    refused,
+    outcome: undefined,
+    changeId: undefined,
+  };
+  if (values['dry-run']) {
+    await write(formatChanges(review.changes, values));
+    if (missing) printError(l10n.t('to apply this change, add {0}', missing));
+    reported.failure ??= classifyShortfall(refused);
+    return unwritten.code;
+  }
+  const report = review.count > 0 ? await applyChange(review, missing, context) : unwritten;
+  const { code, outcome, changeId } = report;
+  const { created = 0, updated = 0, deleted = 0, path = plan.paths.at(-1) } = outcome ?? {};
+  if (values.json) {
+    const skipped = report.refused.map(({ path, why }) => ({ path, reason: why }));
+    const result = { path, created, updated, deleted, skipped, complete: code === EXIT.ok };
+    const failure = classifyShortfall(report.refused, outcome?.stop);
+    const error = failure && { ...failure, message: reported.messages.join('\n') };
+    await write(`${JSON.stringify({ ...result, ...context.json, changeId, error })}\n`);
+  } else if (plan.kind === 'create' && code === EXIT.ok) await write(`${path}\n`);
+  // After a partial change, a script's log needs the counts and the ID to undo it.
+  const print = code === EXIT.ok ? printSummary : printError;
+  if (outcome) print(describeWritten(outcome, changeId));
+  return code;
+}
+
+/**
+ * Identifies the terminal or job that runs this command. On Linux, that is its process session,
+ * which pipes and scripts share. Elsewhere it is the parent process, so a script counts as another
+ * terminal.
+ */
+export function identifyTerminal(): string {
+  return `${hostname()}:${readProcessSession() ?? process.ppid}`;
+}
+
+/** The session is the fourth field after the program's name; see proc_pid_stat(5). */
+function readProcessSession(): string | undefined {
+  try {
+    const stat = readFileSync('/proc/self/stat', 'utf8');
+    const session = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[3];
+    // It is 0 if the session began outside this container.
+    return session === '0' ? undefined : session;
+  } catch {
+    return undefined;
+  }
 }

@@ -7,8 +7,8 @@ import { describeWarning } from '../../services/znodes/changes/reviewText';
 import { losesCompression } from '../../services/znodes/changes/warnings';
 import { defineCommand, UsageError } from '../shared/command';
 import { CONNECTION, PATH, withEnsemble } from '../shared/ensemble';
-import { IF_VERSION_OPTION, parseIfVersion, runWrite, WRITE_OPTIONS } from './runWrite';
-import { NULL_OPTION, readValue } from './valueInput';
+import { NULL_OPTION, readValue } from './arguments';
+import { IF_VERSION_OPTION, parseIfVersion, runWrite, WRITE_OPTIONS } from './runChange';
 
 export const command = defineCommand({
   summary: l10n.t('Replace the value of a znode'),

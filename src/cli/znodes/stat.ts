@@ -4,7 +4,7 @@ import { ZkError } from '../../zk/api/errors';
 import { defineCommand, EXIT, JSON_OPTION } from '../shared/command';
 import { CONNECTION, ENSEMBLE_OPTIONS, PATH, withEnsemble } from '../shared/ensemble';
 import { isoTime, print, printJson } from '../shared/output';
-import { statJson } from './znodeText';
+import { statJson } from './znodeJson';
 
 export const command = defineCommand({
   summary: l10n.t("Print a znode's versions, times and size"),

@@ -11,10 +11,10 @@ import { shortIdOf } from '../../services/znodes/undo/undoFiles';
 import { defineCommand, EXIT, JSON_LINES_OPTION, UsageError } from '../shared/command';
 import { CONNECTION, ENSEMBLE_OPTIONS, createRateLimiter, withEnsemble } from '../shared/ensemble';
 import { printError, isoTime } from '../shared/output';
-import { identifyTerminal } from '../shared/terminalId';
 import {
   APPLY_OPTION,
   CHANGE_OPTIONS,
+  identifyTerminal,
   openJournal,
   runChange,
   type ChangeContext,

@@ -16,13 +16,11 @@ import {
 import { Commands } from '../shared/host/contributions';
 import { Canceled, type Prompter } from '../shared/prompts/prompter';
 import type { Services } from '../shared/services';
-import { askForSecret } from './askForSecret';
 import { clientOptions, describeIdentity, type Timing } from './clientOptions';
 import type { ConnectionStore } from './connectionStore';
-import { firstOutcome, type FirstOutcome } from './firstOutcome';
-import { describeOutcome } from './outcomeText';
-import { TEST_LIMIT_MS } from './testConnection';
-import { remedies, type Remedy } from './wizard/remedies';
+import { askForSecret } from './credentials';
+import { firstOutcome, TEST_LIMIT_MS, type FirstOutcome } from './testConnection';
+import { describeOutcome, remedies, type Remedy } from './wizard/remedies';
 
 /** The subset of `Sessions` that this feature uses. */
 export interface OpenSessions {

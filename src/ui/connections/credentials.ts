@@ -1,16 +1,145 @@
 import * as l10n from '@vscode/l10n';
 import { isProblems } from '../../domain/common/problem';
-import { hasLogin } from '../../domain/znodes/connection/connection';
+import { hasLogin, type ConnectionProfile } from '../../domain/znodes/connection/connection';
 import {
+  applyAddressMap,
   formatHost,
+  hostsOf,
   isLoopback,
   parseConnectString,
-  applyAddressMap,
 } from '../../zk/api/connectString';
+import type { FilesCheck } from '../../zk/transport/certificateFiles';
 import { checkPassphrase } from '../../zk/transport/keyMaterial';
 import { outdatedStoreError } from '../../zk/transport/pkcs12';
-import type { SecretScope } from '../shared/host/secrets';
-import type { Prompter } from '../shared/prompts/prompter';
+import type { Login, Secret, SecretScope } from '../shared/host/secrets';
+import {
+  Canceled,
+  runSteps,
+  type Prompter,
+  type PromptHeader,
+  type Step,
+} from '../shared/prompts/prompter';
+import type { Services } from '../shared/services';
+
+export type SecretServices = Pick<Services, 'secrets' | 'ui'>;
+
+type LockedFile = Extract<FilesCheck, { kind: 'locked' }>;
+
+/**
+ * Returns the connection's saved secret, prompting for any missing parts. Returns undefined if the
+ * connection needs none.
+ * @throws `Canceled` if the user cancels or declines to send it unencrypted
+ */
+export async function askForSecret(
+  profile: ConnectionProfile,
+  locked: LockedFile | undefined,
+  services: SecretServices,
+): Promise<Secret | undefined> {
+  const { secrets, ui } = services;
+  if (!hasLogin(profile.auth) && !locked) return undefined;
+  const saved = await secrets.load(profile);
+  const secret = await completeSecret(saved, profile, locked, services);
+  if (secret === saved && secret.plainAccepted) return secret;
+  if (!(await confirmSendingCredentials(profile, ui))) throw new Canceled();
+  const accepted = { ...secret, plainAccepted: true };
+  // A workspace profile with the same id but other hosts must not erase the user's saved password.
+  const wouldEraseLogins =
+    accepted.logins.length === 0 && (await secrets.isBoundElsewhere(profile));
+  if (!wouldEraseLogins) await secrets.save(profile, accepted);
+  return accepted;
+}
+
+/** Prompts for missing credentials. Returns `saved` itself if nothing is missing. */
+async function completeSecret(
+  saved: Secret | undefined,
+  profile: ConnectionProfile,
+  locked: LockedFile | undefined,
+  services: SecretServices,
+): Promise<Secret> {
+  const isKnown = !hasLogin(profile.auth) || (saved?.logins.length ?? 0) > 0;
+  const isUnlocked =
+    !locked || checkPassphrase(locked.content, saved?.passphrase ?? '') === undefined;
+  if (saved && isKnown && isUnlocked) return saved;
+  const title = l10n.t('Connect to {0}', profile.name);
+  const missing = { locked: isUnlocked ? undefined : locked, needsLogin: !isKnown };
+  const entered = await enterSecret(profile, title, missing, services);
+  const passphrase = entered.passphrase ?? saved?.passphrase;
+  return {
+    logins: entered.login ? [entered.login] : (saved?.logins ?? []),
+    ...(passphrase !== undefined && { passphrase }),
+    plainAccepted: false,
+  };
+}
+
+interface MissingSecrets {
+  /** The key file that needs a passphrase. */
+  readonly locked?: LockedFile | undefined;
+  readonly needsLogin: boolean;
+  /** The previous username, used as the default. */
+  readonly user?: string | undefined;
+}
+
+/** Prompts for a key passphrase, a username and password, or both, depending on what is missing. */
+export async function enterSecret(
+  profile: ConnectionProfile,
+  title: string,
+  { locked, needsLogin, user = '' }: MissingSecrets,
+  { secrets, ui }: SecretServices,
+): Promise<{ passphrase?: string; login?: Login }> {
+  const hosts = formatHosts(profile.connectString);
+  const prompt = (await secrets.isBoundElsewhere(profile))
+    ? l10n.t(
+        'The saved credentials are for different hosts or TLS settings. Enter the username for {0}.',
+        hosts,
+      )
+    : l10n.t('Username for {0}', hosts);
+  const loginAt = locked ? 2 : 1;
+  const question = (step: number): PromptHeader => ({
+    title,
+    step,
+    totalSteps: loginAt + (needsLogin ? 1 : -1),
+  });
+  let passphrase: string | undefined;
+  let password = '';
+
+  const askPassphrase = ({ file, content }: LockedFile): Step => {
+    return async () => {
+      passphrase = await ui.input({
+        ...question(1),
+        prompt: l10n.t('Passphrase for {0}', file),
+        password: true,
+        validate: (text) => validatePassphrase(file, content, text),
+      });
+      return login;
+    };
+  };
+  const askUser: Step = async () => {
+    user = await ui.input({
+      ...question(loginAt),
+      prompt,
+      value: user,
+      validate: (text) => validateUsername(text),
+    });
+    return askPassword;
+  };
+  const askPassword: Step = async () => {
+    password = await ui.input({
+      ...question(loginAt + 1),
+      prompt: l10n.t('Password for {0}', user),
+      password: true,
+      validate: (text) => validatePassword(text),
+    });
+    return undefined;
+  };
+  const login = needsLogin ? askUser : undefined;
+  const unlock = locked && askPassphrase(locked);
+  const first = unlock ?? login;
+  if (first) await runSteps(first);
+  return {
+    ...(passphrase !== undefined && { passphrase }),
+    ...(needsLogin && { login: { user, password } }),
+  };
+}
 
 /** Validates a username. ZooKeeper splits `user:password` at the first colon. */
 export function validateUsername(text: string): string | undefined {
@@ -38,8 +167,7 @@ export function validatePassphrase(
 
 /** Formats the hosts of a connect string as a comma-separated list for messages. */
 export function formatHosts(connectString: string): string {
-  const parsed = parseConnectString(connectString);
-  return isProblems(parsed) ? connectString : parsed.hosts.map(formatHost).join(', ');
+  return hostsOf(connectString).map(formatHost).join(', ') || connectString;
 }
 
 /** Whether every host is a loopback address. An invalid connect string counts as remote. */
@@ -53,10 +181,7 @@ export async function confirmSendingCredentials(
   link: SecretScope,
   ui: Pick<Prompter, 'confirm'>,
 ): Promise<boolean> {
-  const parsed = parseConnectString(link.connectString);
-  const targets = isProblems(parsed)
-    ? []
-    : parsed.hosts.map((host) => applyAddressMap(host, link.addressMap));
+  const targets = hostsOf(link.connectString).map((host) => applyAddressMap(host, link.addressMap));
   const hosts = targets.map(formatHost).join(', ');
   if (link.tls || !hasLogin(link.auth)) return true;
   if (targets.length > 0 && isLoopback({ hosts: targets, chroot: '' })) return true;

@@ -3,9 +3,9 @@ import { idFromName, type ConnectionProfile } from '../../domain/znodes/connecti
 import { withoutInherited } from '../../domain/znodes/connection/protection';
 import { resolveTlsPaths } from '../../zk/transport/certificateFiles';
 import { Commands, SANDBOX_ID } from '../shared/host/contributions';
-import type { SecretServices } from './askForSecret';
 import type { ConnectionStore } from './connectionStore';
 import type { Connector } from './connector';
+import type { SecretServices } from './credentials';
 import type { WizardContext, WizardStart } from './wizard/draft';
 import type { Remedy } from './wizard/remedies';
 import type { WizardResult, WizardRequest } from './wizard/wizard';

@@ -4,11 +4,10 @@ import type { Sessions } from '../../zk/sessions';
 import { resolveTlsPaths } from '../../zk/transport/certificateFiles';
 import type { Login, Secret } from '../shared/host/secrets';
 import { Canceled } from '../shared/prompts/prompter';
-import { enterSecret } from './askForSecret';
 import { clientOptions, describeIdentity } from './clientOptions';
 import type { ConnectionStore } from './connectionStore';
 import type { Connector, ConnectorContext } from './connector';
-import { confirmSendingCredentials } from './credentials';
+import { confirmSendingCredentials, enterSecret } from './credentials';
 
 export interface SignInContext extends ConnectorContext {
   readonly connections: ConnectorContext['connections'] & Pick<ConnectionStore, 'save'>;

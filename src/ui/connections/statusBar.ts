@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { Coalescer } from '../../base/async';
-import { DisposableStore, type Disposable } from '../../base/disposable';
+import { DisposableOwner } from '../../base/disposable';
 import { Commands } from '../shared/host/contributions';
 import { plainText } from '../shared/text/plainText';
 import { describeState, summarize, type OpenConnection } from '../shared/text/stateText';
@@ -13,31 +13,27 @@ import type { OpenSessions } from './connector';
 const DELAY_MS = 100;
 
 /** The status bar item that summarizes the open connections. It is hidden when none are open. */
-export class StatusBar implements Disposable {
-  private readonly disposables = new DisposableStore();
+export class StatusBar extends DisposableOwner {
   private readonly item: vscode.StatusBarItem;
 
   constructor(
-    private readonly store: Pick<ConnectionStore, 'profiles' | 'onDidChange'>,
+    private readonly connections: Pick<ConnectionStore, 'profiles' | 'onDidChange'>,
     private readonly sessions: Pick<OpenSessions, 'get' | 'onDidChange'>,
   ) {
-    this.item = this.disposables.add(
+    super();
+    this.item = this.store.add(
       vscode.window.createStatusBarItem('connections', vscode.StatusBarAlignment.Left),
     );
     this.item.name = l10n.t('ZooKeeper Connections');
     this.item.command = Commands.connectionChoose;
-    const redraw = this.disposables.add(new Coalescer(DELAY_MS, () => this.draw()));
-    this.disposables.add(sessions.onDidChange(() => redraw.schedule()));
-    this.disposables.add(store.onDidChange(() => redraw.schedule()));
-    this.disposables.add(vscode.window.onDidChangeActiveColorTheme(() => redraw.schedule()));
-  }
-
-  dispose(): void {
-    this.disposables.dispose();
+    const redraw = this.store.add(new Coalescer(DELAY_MS, () => this.draw()));
+    this.store.add(sessions.onDidChange(() => redraw.schedule()));
+    this.store.add(connections.onDidChange(() => redraw.schedule()));
+    this.store.add(vscode.window.onDidChangeActiveColorTheme(() => redraw.schedule()));
   }
 
   private draw(): void {
-    const shown = this.store.profiles.filter(({ id }) => this.sessions.get(id) !== undefined);
+    const shown = this.connections.profiles.filter(({ id }) => this.sessions.get(id) !== undefined);
     const open = shown.flatMap((profile): OpenConnection[] => {
       const session = this.sessions.get(profile.id);
       const name = plainText(formatTargetName(profile));

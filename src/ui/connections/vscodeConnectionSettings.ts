@@ -4,6 +4,7 @@ import { Emitter } from '../../base/event';
 import { isObject } from '../../base/json';
 import { PREFIX, Settings } from '../shared/host/contributions';
 import type { Memento } from '../shared/host/memento';
+import { onDidChange } from '../shared/host/settings';
 import type { ConnectionSettings } from './connectionStore';
 
 const APPROVALS = 'approvedConnections';
@@ -20,13 +21,8 @@ export class VscodeConnectionSettings extends DisposableOwner implements Connect
   /** @param state the workspace's state, which VS Code keeps outside the workspace's folders */
   constructor(private readonly state: Memento) {
     super();
-    const { onDidChangeConfiguration, onDidGrantWorkspaceTrust } = vscode.workspace;
-    this.store.add(
-      onDidChangeConfiguration((event) => {
-        if (event.affectsConfiguration(`${PREFIX}.${Settings.connections}`)) this.changes.fire();
-      }),
-    );
-    this.store.add(onDidGrantWorkspaceTrust(() => this.changes.fire()));
+    this.store.add(onDidChange(Settings.connections)(() => this.changes.fire()));
+    this.store.add(vscode.workspace.onDidGrantWorkspaceTrust(() => this.changes.fire()));
   }
 
   readUser(): unknown {

@@ -11,7 +11,7 @@ import { compareNames } from '../../domain/znodes/names';
 import { childPath, parentPath, type ZPath } from '../../domain/znodes/path';
 import type { ZkReader } from '../../zk/api/client';
 import { ZkError } from '../../zk/api/errors';
-import type { ZnodeChange } from '../../zk/cache/znodeChange';
+import type { ZnodeChange } from '../../zk/cache/cacheEntries';
 import type { Session } from '../../zk/sessions';
 
 /** Registrations are small, so longer data is truncated. */

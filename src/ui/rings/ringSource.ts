@@ -6,7 +6,7 @@ import type { MembershipKind } from '../../domain/rings/discovery/kinds';
 import type { ZPath } from '../../domain/znodes/path';
 import { SharedEntries, WatchedSource } from '../../services/health/check/watchedSource';
 import { chrootOf } from '../../zk/api/connectString';
-import type { ZnodeChange } from '../../zk/cache/znodeChange';
+import type { ZnodeChange } from '../../zk/cache/cacheEntries';
 import type { Session } from '../../zk/sessions';
 import { MemberSource } from './members';
 

@@ -73,20 +73,17 @@ export async function readAdminCommand(
     const message = `${JSON.stringify(command)} is not a read-only AdminServer command`;
     throw new ServerCommandError('Forbidden', message);
   }
+  const send = async (secure: boolean): Promise<Record<string, unknown>> =>
+    parseAdminReply(
+      await sendAdminRequest({ ...server, secure }, command, options),
+      formatHost(server),
+    );
   try {
-    return await sendCommand({ ...server, secure: server.secure ?? false }, command, options);
+    return await send(server.secure ?? false);
   } catch (error) {
     if (server.secure !== undefined || !ServerCommandError.is(error, 'SpeaksTls')) throw error;
-    return sendCommand({ ...server, secure: true }, command, options);
+    return send(true);
   }
-}
-
-async function sendCommand(
-  server: AdminServer,
-  command: AdminCommand,
-  options: ServerCommandOptions,
-): Promise<Record<string, unknown>> {
-  return parseAdminReply(await sendAdminRequest(server, command, options), formatHost(server));
 }
 
 /**

@@ -106,6 +106,7 @@ function toSnapshotError(status: number, text: string, address: string): ServerC
     const message = l10n.t('{0} is running, but not serving clients.', address);
     return new ServerCommandError('NotServing', message);
   }
+  const refused = (message: string) => new ServerCommandError('Refused', message);
   switch (status) {
     case 401:
     case 403:
@@ -114,20 +115,11 @@ function toSnapshotError(status: number, text: string, address: string): ServerC
         l10n.t('{0} provides snapshots only to users with all permissions on /', address),
       );
     case 429:
-      return new ServerCommandError(
-        'Refused',
-        l10n.t('{0} has just written a snapshot. Try again in a moment.', address),
-      );
+      return refused(l10n.t('{0} has just written a snapshot. Try again in a moment.', address));
     case 503:
-      return new ServerCommandError(
-        'Refused',
-        l10n.t('{0} has “{1}” disabled.', address, 'admin.snapshot.enabled'),
-      );
+      return refused(l10n.t('{0} has “{1}” disabled.', address, 'admin.snapshot.enabled'));
     case 500:
-      return new ServerCommandError(
-        'Refused',
-        l10n.t('{0} could not write a snapshot. See its log for details.', address),
-      );
+      return refused(l10n.t('{0} could not write a snapshot. See its log for details.', address));
     default:
       return new ServerCommandError(
         'Unsupported',

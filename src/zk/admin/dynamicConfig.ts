@@ -1,5 +1,4 @@
 import { groupBy } from '../../domain/common/groupBy';
-import { isProblems } from '../../domain/common/problem';
 import {
   isWildcardAddress,
   readServerEntry,
@@ -7,7 +6,7 @@ import {
   serverId,
 } from '../../domain/common/serverLine';
 import { readVoteRule, type VoteRule } from '../../domain/health/monitoring/voteGroups';
-import { formatHost, parseConnectString, type HostPort } from '../api/connectString';
+import { formatHost, hostsOf, type HostPort } from '../api/connectString';
 
 /** A member as listed in the ensemble's configuration. */
 export interface ConfiguredMember {
@@ -110,8 +109,7 @@ export function knownServers(
     readonly addressMap?: Readonly<Record<string, string>> | undefined;
   } = {},
 ): KnownServer[] {
-  const parsed = parseConnectString(connectString);
-  const hosts = isProblems(parsed) ? [] : parsed.hosts;
+  const hosts = hostsOf(connectString);
   const fromConnectString = hosts.map((target) => ({
     address: formatHost(target),
     target,

@@ -135,13 +135,8 @@ export async function readStream(
 
 export function connectionLostError(cause: unknown): ServerCommandError {
   if (isHangUp(cause)) {
-    return new ServerCommandError(
-      'NoAnswer',
-      l10n.t('the server closed the connection immediately'),
-      {
-        cause,
-      },
-    );
+    const message = l10n.t('the server closed the connection immediately');
+    return new ServerCommandError('NoAnswer', message, { cause });
   }
   const message = l10n.t(
     'the connection was lost in the middle of the response: {0}',

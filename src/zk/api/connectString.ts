@@ -164,6 +164,12 @@ export function chrootOf(connectString: string): string {
   return isProblems(parsed) ? '' : parsed.chroot;
 }
 
+/** Returns the hosts of a connect string, or none if it is invalid. */
+export function hostsOf(connectString: string): readonly HostPort[] {
+  const parsed = parseConnectString(connectString);
+  return isProblems(parsed) ? [] : parsed.hosts;
+}
+
 /** Whether every host is a loopback address or `localhost`. */
 export function isLoopback({ hosts }: ConnectString): boolean {
   return hosts.every(

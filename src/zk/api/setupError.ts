@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/userError';
 
 /** Connecting cannot succeed until the user installs or converts something on this machine. */
@@ -13,5 +14,27 @@ export class SetupError extends UserError {
     readonly remedy: string,
   ) {
     super(`${reason} ${remedy}`);
+  }
+}
+
+/**
+ * The user has no valid Kerberos ticket. This is retryable, since they can run `kinit` at any time.
+ */
+export class NoTicket extends UserError {
+  override readonly name = 'NoTicket';
+
+  /** @param detail the GSSAPI library's message, which names the ticket cache */
+  constructor(detail: string) {
+    super(`${l10n.t('The Kerberos ticket is missing or expired. Run kinit.')} (${detail})`);
+  }
+}
+
+/** The KDC has no such service principal. The server may be registered under another name. */
+export class UnknownServer extends UserError {
+  override readonly name = 'UnknownServer';
+
+  /** @param principal `service/host` */
+  constructor(principal: string) {
+    super(l10n.t('Kerberos does not know the server “{0}”.', principal));
   }
 }

@@ -1,7 +1,6 @@
-import { isProblems } from '../../domain/common/problem';
 import { gatewayOf } from '../../domain/znodes/connection/addressMap';
 import type { ConnectionProfile } from '../../domain/znodes/connection/connection';
-import { applyAddressMap, type HostPort, parseConnectString } from './connectString';
+import { applyAddressMap, hostsOf, type HostPort } from './connectString';
 
 export type Route = Pick<ConnectionProfile, 'connectString' | 'addressMap'>;
 
@@ -16,9 +15,7 @@ export function sharesServer(a: Route, b: Route): boolean {
 
 /** Lists the servers in the connect string, and the addresses that they are mapped to. */
 export function listServers({ connectString, addressMap }: Route): HostPort[] {
-  const parsed = parseConnectString(connectString);
-  if (isProblems(parsed)) return [];
-  return parsed.hosts.flatMap((server) => [server, applyAddressMap(server, addressMap)]);
+  return hostsOf(connectString).flatMap((server) => [server, applyAddressMap(server, addressMap)]);
 }
 
 /** Whether a route ends at a port on this machine, which may be forwarded to any ensemble. */

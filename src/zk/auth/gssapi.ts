@@ -7,8 +7,7 @@ import { Limiter, within } from '../../base/async';
 import { UserError } from '../../base/userError';
 import type { KerberosOptions, SaslExchange, SignIn } from '../api/clientOptions';
 import { ZkError } from '../api/errors';
-import { SetupError } from '../api/setupError';
-import { NoTicket, UnknownServer } from './errors';
+import { NoTicket, SetupError, UnknownServer } from '../api/setupError';
 
 /** "No security layer": protecting the traffic is left to TLS (RFC 4752 §3.3). */
 const NO_LAYER = 1;

@@ -1,5 +1,6 @@
 import type { ZPath } from '../../domain/znodes/path';
-import type { CacheEntryKind, CacheEntryState } from './znodeChange';
+import { sameStat, type ZnodeStat } from '../../domain/znodes/stat';
+import type { ZkError } from '../api/errors';
 
 /** A reference-counted cache entry: the last read stat or child list of one znode. */
 export interface CacheEntry extends CacheEntryState {
@@ -68,4 +69,66 @@ export function emptyCacheEntry(path: ZPath, kind: CacheEntryKind): CacheEntry {
 
 function keyOf(path: ZPath, kind: CacheEntryKind): string {
   return `${kind}:${path}`;
+}
+
+/** The kinds of data that can be cached and watched for a znode. */
+export type CacheEntryKind = 'children' | 'stat';
+
+/** A change to a cached znode. */
+export interface ZnodeChange {
+  readonly path: ZPath;
+  /**
+   * - `children`: the child names changed
+   * - `data`: the value was written
+   * - `stat`: only the counts or the ACL version changed
+   * - `created`, `deleted`: the znode appeared or disappeared
+   * - `error`: it became unreadable, or readable again
+   */
+  readonly type: 'children' | 'data' | 'stat' | 'created' | 'deleted' | 'error';
+  /** For `children`: the names that were added and removed. */
+  readonly added?: readonly string[];
+  readonly removed?: readonly string[];
+}
+
+/**
+ * The result of reading a cache entry. If names, stat and error are all undefined, the znode
+ * doesn't exist.
+ */
+export interface CacheEntryState {
+  readonly path: ZPath;
+  readonly kind: CacheEntryKind;
+  readonly names: readonly string[] | undefined;
+  readonly stat: ZnodeStat | undefined;
+  readonly error: ZkError | undefined;
+}
+
+/** Compares two reads of the same entry. Returns undefined if nothing changed. */
+export function changeBetween(
+  before: CacheEntryState,
+  after: CacheEntryState,
+): ZnodeChange | undefined {
+  const { path } = after;
+  if (after.error?.code === 'NoNode') return before.error ? undefined : { path, type: 'deleted' };
+  if (before.error?.code !== after.error?.code) return { path, type: 'error' };
+  return after.kind === 'stat' ? statChange(before, after) : listChange(before, after);
+}
+
+function statChange(before: CacheEntryState, after: CacheEntryState): ZnodeChange | undefined {
+  const { path } = after;
+  if (sameStat(before.stat, after.stat)) return undefined;
+  if (!after.stat) return { path, type: 'deleted' };
+  if (!before.stat) return { path, type: 'created' };
+  return { path, type: isWritten(before.stat, after.stat) ? 'data' : 'stat' };
+}
+
+/** Whether the znode was written or re-created between two stats. */
+export function isWritten(before: ZnodeStat, after: ZnodeStat): boolean {
+  return before.mzxid !== after.mzxid || before.czxid !== after.czxid;
+}
+
+function listChange(before: CacheEntryState, after: CacheEntryState): ZnodeChange | undefined {
+  const gone = new Set(before.names);
+  const added = (after.names ?? []).filter((name) => !gone.delete(name));
+  if (added.length === 0 && gone.size === 0) return undefined;
+  return { path: after.path, type: 'children', added, removed: [...gone] };
 }

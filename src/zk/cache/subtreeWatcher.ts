@@ -3,8 +3,8 @@ import { DisposableStore, type Disposable } from '../../base/disposable';
 import { childPath, type ZPath } from '../../domain/znodes/path';
 import { sameStat, type ZnodeStat } from '../../domain/znodes/stat';
 import { ZkError } from '../api/errors';
+import { isWritten } from './cacheEntries';
 import type { ZnodeCache } from './znodeCache';
-import { isWritten } from './znodeChange';
 
 /** An event in a watched subtree. `present` reports the znodes that existed at the start. */
 export interface SubtreeEvent {

@@ -7,15 +7,17 @@ import { isWithin, parentPath, ROOT, type ZPath } from '../../domain/znodes/path
 import { isEphemeral, type ZnodeStat } from '../../domain/znodes/stat';
 import type { ZkClient } from '../api/client';
 import { ZkError } from '../api/errors';
-import { emptyCacheEntry, CacheEntries, type CacheEntry } from './cacheEntries';
-import { LiveUpdates, type LiveUpdatesClient } from './liveUpdates';
-import { DEFAULT_EVENT_RATE } from './rateGuard';
 import {
+  CacheEntries,
   changeBetween,
+  emptyCacheEntry,
+  type CacheEntry,
   type CacheEntryKind,
   type CacheEntryState,
   type ZnodeChange,
-} from './znodeChange';
+} from './cacheEntries';
+import { LiveUpdates, type LiveUpdatesClient } from './liveUpdates';
+import { DEFAULT_EVENT_RATE } from './rateGuard';
 
 /** The client methods that `ZnodeCache` needs. */
 export type CacheClient = LiveUpdatesClient &

@@ -6,7 +6,13 @@ import type { JuteWriter } from '../wire/juteWriter';
 import { OpCode } from '../wire/protocol';
 import { readStat, readStrings } from '../wire/records';
 import type { Operation } from './operation';
-import { getCreateOperation, writePathAndVersion, type CreateArgs } from './operations';
+import {
+  getCreateOperation,
+  getData,
+  setData,
+  writePathAndVersion,
+  type CreateArgs,
+} from './operations';
 
 /** One operation in an atomic transaction (`MultiOperationRecord`, `MultiResponse`). */
 export type WriteStep =
@@ -81,29 +87,16 @@ function opCodeOf(step: WriteStep | MultiReadStep): number {
 
 function writeStep(w: JuteWriter, step: WriteStep | MultiReadStep): void {
   switch (step.type) {
-    case 'create': {
-      getCreateOperation(step.mode).write(w, step);
-      return;
-    }
+    case 'create':
+      return getCreateOperation(step.mode).write(w, step);
     case 'delete':
-    case 'check': {
-      writePathAndVersion(w, step);
-      return;
-    }
+    case 'check':
+      return writePathAndVersion(w, step);
     case 'setData':
-      w.path(step.path);
-      w.bytes(step.data);
-      {
-        w.int(step.version);
-        return;
-      }
+      return setData.write(w, step);
     case 'getData':
     case 'getChildren':
-      w.path(step.path);
-      {
-        w.bool(false);
-        return;
-      }
+      return getData.write(w, step);
     default:
       return assertNever(step);
   }

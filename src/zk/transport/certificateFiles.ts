@@ -4,10 +4,10 @@ import { toUtf8 } from '../../domain/common/textFile';
 import type { ConnectionProfile } from '../../domain/znodes/connection/connection';
 import {
   locateFile,
+  locateTls,
   validateFilePath,
   type Folders,
-} from '../../domain/znodes/connection/connectionFiles';
-import { locateTls } from '../../domain/znodes/connection/connectionTls';
+} from '../../domain/znodes/connection/connectionTls';
 import { detectKeyMaterial, needsPassphrase, type KeyMaterial } from './keyMaterial';
 
 type TlsProfile = Pick<ConnectionProfile, 'tls'>;

@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
 import type { ConnectFailure, PlainFailureKind } from '../api/connectFailure';
-import { SetupError } from '../api/setupError';
-import { NoTicket, UnknownServer } from '../auth/errors';
+import { NoTicket, SetupError, UnknownServer } from '../api/setupError';
 import { UnexpectedTlsError } from '../wire/frames';
 import { TOO_MANY_CONNECTIONS } from './dial';
 

@@ -3,8 +3,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { findInValue } from '../../../src/domain/znodes/values/escapes';
-import { replaceMatches } from '../../../src/domain/znodes/values/replacement';
-import { compileSearch } from '../../../src/domain/znodes/values/search';
+import { compileSearch, replaceMatches } from '../../../src/domain/znodes/values/search';
 
 const find = (name: string, stored: string, text: string) =>
   findInValue(name, stored, compileSearch({ text, matchCase: true }), Infinity);

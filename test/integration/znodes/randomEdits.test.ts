@@ -11,13 +11,12 @@ import { CreatedModes, type UndoStore } from '../../../src/services/znodes/undo/
 import { UndoFiles } from '../../../src/services/znodes/undo/undoFiles';
 import { Canceled, type Prompter } from '../../../src/ui/shared/prompts/prompter';
 import { deleteZnodes } from '../../../src/ui/shared/znodes/deleteZnodes';
-import { SingleWrite } from '../../../src/ui/shared/znodes/singleWrite';
+import { SingleWrite } from '../../../src/ui/shared/znodes/runChange';
 import { baseOf, type BaseVersion } from '../../../src/ui/znodes/documents/baseVersions';
 import { saveZnode } from '../../../src/ui/znodes/documents/save';
 import { setAclRecursively } from '../../../src/ui/znodes/edit/acl';
 import { copyZnodes } from '../../../src/ui/znodes/edit/copy';
-import { createZnode, reviewDraft } from '../../../src/ui/znodes/edit/create';
-import type { Creation } from '../../../src/ui/znodes/edit/createDraft';
+import { createZnode, reviewDraft, type Creation } from '../../../src/ui/znodes/edit/create';
 import { undoChange } from '../../../src/ui/znodes/edit/undo';
 import type { TransactionStep, ZkClient } from '../../../src/zk/api/client';
 import { RateLimiter } from '../../../src/zk/api/rateLimiter';

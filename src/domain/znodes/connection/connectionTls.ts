@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { flag, group, optional, text } from '../../common/fields/fields';
 import type { ConnectionProfile, TlsSettings } from './connection';
-import { locateFile, validateFilePath, type Folders } from './connectionFiles';
 
 const FILES = ['caFile', 'certFile', 'keyFile', 'pfxFile'] as const;
 const KEYS: ReadonlySet<string> = new Set([...FILES, 'verifyServerName']);
@@ -42,4 +41,36 @@ export function locateTls(tls: TlsSettings, folders: Folders): TlsSettings {
 export function withTls(raw: unknown, tls: TlsSettings): object {
   const before = typeof raw === 'object' && raw !== null ? Object.entries(raw) : [];
   return { ...Object.fromEntries(before.filter(([key]) => !KEYS.has(key))), ...tls };
+}
+
+/** The local base folders for file paths in a profile. */
+export interface Folders {
+  readonly home: string;
+  /** Undefined if no local workspace folder is open. */
+  readonly workspace: string | undefined;
+}
+
+type FilePathProblem =
+  | 'notAbsolute' /** Only workspace presets can use `${workspaceFolder}`. */
+  | 'workspaceOnly';
+
+const HOME = /^~(?=[\\/])/;
+const WORKSPACE = /^\$\{workspaceFolder\}(?=[\\/])/;
+/** POSIX, a Windows drive, or a Windows share. */
+const ABSOLUTE = /^(\/|[A-Za-z]:[\\/]|\\\\)/;
+
+/** Validates a file path in a profile. Returns undefined if it is valid. */
+export function validateFilePath(
+  path: string,
+  origin: ConnectionProfile['origin'],
+): FilePathProblem | undefined {
+  if (ABSOLUTE.test(path) || HOME.test(path)) return undefined;
+  if (!WORKSPACE.test(path)) return 'notAbsolute';
+  return origin === 'workspace' ? undefined : 'workspaceOnly';
+}
+
+/** Expands `~` and `${workspaceFolder}`. Without a workspace folder, the variable is left as is. */
+export function locateFile(path: string, { home, workspace }: Folders): string {
+  const inHome = path.replace(HOME, () => home);
+  return workspace === undefined ? inHome : inHome.replace(WORKSPACE, () => workspace);
 }

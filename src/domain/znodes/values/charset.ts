@@ -35,6 +35,7 @@ const WINDOWS_1252 = [
   ...[0x152, 0x8d, 0x17d, 0x8f, 0x90, 0x2018, 0x2019, 0x201c, 0x201d, 0x2022, 0x2013, 0x2014],
   ...[0x2dc, 0x2122, 0x161, 0x203a, 0x153, 0x9d, 0x17e, 0x178],
 ];
+/** The encodings that this module decodes itself instead of using the platform decoder. */
 const BUILT_IN_TABLES: ReadonlyMap<string, SingleBytes> = new Map([
   ['us-ascii', IDENTITY.slice(0, 128)],
   ['iso-8859-1', IDENTITY],
@@ -57,7 +58,7 @@ export function normalizeCharset(label: string): string | undefined {
  * encoding.
  */
 export function decodeCharset(charset: string, bytes: Uint8Array): string | undefined {
-  const own = findBuiltInTable(charset);
+  const own = BUILT_IN_TABLES.get(charset);
   return own ? decodeTable(own, bytes) : decodeAs(charset, bytes);
 }
 
@@ -85,14 +86,6 @@ function encodeUtf16(text: string, isLittleEndian: boolean): Uint8Array {
   const view = new DataView(bytes.buffer);
   for (let i = 0; i < text.length; i++) view.setUint16(i * 2, text.charCodeAt(i), isLittleEndian);
   return bytes;
-}
-
-/**
- * Returns the table for an encoding that this module decodes itself instead of using the platform
- * decoder.
- */
-function findBuiltInTable(charset: string): SingleBytes | undefined {
-  return BUILT_IN_TABLES.get(charset);
 }
 
 function decodeTable(table: SingleBytes, bytes: Uint8Array): string | undefined {

@@ -1,9 +1,17 @@
+import * as l10n from '@vscode/l10n';
+import { bytes } from '../../common/numbers';
 import { decodeUtf8, encodeUtf8 } from '../../common/textCoding';
 import { decodeText } from '../text';
 import { equalBytes } from './bytes';
 import { decodeCharset, encodeCharset } from './charset';
-import type { Codecs } from './codecs';
-import { guessLayer, openLayer, type LayerProblem, type LayerKind } from './layers';
+import {
+  guessLayer,
+  MAX_UNPACKED_BYTES,
+  openLayer,
+  type Codecs,
+  type LayerKind,
+  type LayerProblem,
+} from './layers';
 import { findRule, type DecodeRule } from './rules';
 
 /**
@@ -194,4 +202,14 @@ function findReadOnlyReason(
   if (charset === 'utf-8') return undefined;
   const again = encodeCharset(charset, text);
   return again instanceof Uint8Array && equalBytes(again, bytes) ? undefined : 'charset';
+}
+
+/** Says why a value could not be decoded, as a clause to embed in a message. */
+export function describeDecodeProblem(problem: DecodeProblem | undefined): string {
+  if (!problem) return '';
+  const { step, kind, charset } = problem;
+  if (step === 'charset') return l10n.t('invalid {0}', charset ?? '');
+  return kind === 'damaged'
+    ? l10n.t('not {0}, or corrupted', step)
+    : l10n.t('{0} data larger than {1}', step, bytes(MAX_UNPACKED_BYTES));
 }

@@ -3,9 +3,8 @@ import { decodeUtf8, encodeUtf8 } from '../../common/textCoding';
 import { displayName } from '../displayName';
 import { equalBytes } from './bytes';
 import { decodeCharset, encodeCharset } from './charset';
-import type { Codecs } from './codecs';
 import type { Coding } from './decode';
-import { closeLayer, openLayer, type LayerKind } from './layers';
+import { closeLayer, openLayer, type Codecs, type LayerKind } from './layers';
 
 /**
  * Encodes edited text into the bytes to write to the znode.

@@ -2,6 +2,7 @@
  * Finds text that JSON (RFC 8259, section 7) or `java.util.Properties` wrote with backslash
  * escapes, such as `mysql:\/\/`, `mysql\://` and `\u4e2d`, and writes replacements the same way.
  */
+import { isStrictJson } from '../../../base/json';
 import { escapeUnit } from '../../common/escape';
 import { guessLanguage } from '../language';
 import { describeMatch, findInText, LineCursor, type TextMatch } from './search';
@@ -130,7 +131,7 @@ interface Format {
 }
 
 function detectFormat(name: string, text: string): Format | undefined {
-  const isJson = parsesAsJson(text);
+  const isJson = isStrictJson(text);
   if (!isJson && !isJavaProperties(name, text)) return undefined;
   // Writers differ in what they escape by choice: PHP `/`, Gson `=`, Go `<`, Java `:`.
   const used = new Map(text.match(ESCAPE)?.map((escape) => [readEscape(escape), escape]));
@@ -171,15 +172,6 @@ function detectFormat(name: string, text: string): Format | undefined {
 
 const escapeJson: Escaper = (plain) => JSON.stringify(plain).slice(1, -1);
 const escapeProperty: Escaper = (plain) => plain.replace(/[\\\t\n\f\r]/g, escapeJson);
-
-function parsesAsJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
-}
 
 /** INI and `.env` files look the same, but a backslash is just a character there: `dir=C:\temp`. */
 function isJavaProperties(name: string, text: string): boolean {

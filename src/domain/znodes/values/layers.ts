@@ -1,7 +1,6 @@
 import { decodeUtf8, encodeUtf8 } from '../../common/textCoding';
 import { isGzip } from '../text';
 import { equalBytes, joinBytes } from './bytes';
-import type { Codecs, UnpackResult } from './codecs';
 
 /** The encoding layers that can wrap a value. A chain lists them outermost first. */
 export const LAYER_KINDS = ['gzip', 'zlib', 'base64'] as const;
@@ -168,5 +167,40 @@ function detectBase64Style(data: Uint8Array): Base64Style {
     width: others.some((line) => line !== '') ? first.length : 0,
     lineEnd: text.includes('\r\n') ? '\r\n' : '\n',
     endsWithLineEnd: text.endsWith('\n'),
+  };
+}
+
+/** The decompressed bytes, or the reason decompression failed. */
+type UnpackResult =
+  | {
+      readonly bytes: Uint8Array;
+      /**
+       * The number of input bytes consumed. It is less than the input length if there is trailing
+       * data.
+       */
+      readonly consumed: number;
+    }
+  | 'tooLarge'
+  | 'damaged';
+
+/** A compression format. It is injected so that the domain layer has no platform dependencies. */
+export interface Codec {
+  /** Decompresses data. Returns `tooLarge` instead of allocating more than `maxBytes`. */
+  unpack(data: Uint8Array, maxBytes: number): UnpackResult;
+  pack(data: Uint8Array): Uint8Array;
+}
+
+export interface Codecs {
+  /** RFC 1952; `pack` writes a header of 10 bytes. */
+  readonly gzip: Codec;
+  /** RFC 1950. */
+  readonly zlib: Codec;
+  /**
+   * RFC 4648. Decodes both alphabets, with or without padding. Encodes the standard alphabet,
+   * padded, on one line.
+   */
+  readonly base64: {
+    readonly decode: (text: string) => Uint8Array;
+    readonly encode: (bytes: Uint8Array) => string;
   };
 }

@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import { choice, group, list, optional, text } from '../../common/fields/fields';
 import { readField } from '../../common/fields/readField';
 import { isProblems } from '../../common/problem';
+import { matchesPath } from '../wildcards';
 import { normalizeCharset } from './charset';
-import { matchesPath } from './glob';
 import { LAYER_KINDS, type LayerKind } from './layers';
 
 /**

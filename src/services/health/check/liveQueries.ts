@@ -2,7 +2,7 @@ import { Coalescer, every, Limiter } from '../../../base/async';
 import { DisposableStore, type Disposable } from '../../../base/disposable';
 import type { Logger } from '../../../base/logger';
 import { ZkError } from '../../../zk/api/errors';
-import type { ZnodeChange } from '../../../zk/cache/znodeChange';
+import type { ZnodeChange } from '../../../zk/cache/cacheEntries';
 import { SharedEntries, WatchedSource, type ReadLimits, type WatchSources } from './watchedSource';
 
 const RERUN_DELAY_MS = 250;

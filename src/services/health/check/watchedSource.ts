@@ -7,9 +7,9 @@ import {
 import { isWithin, type ZPath } from '../../../domain/znodes/path';
 import type { ZnodeStat } from '../../../domain/znodes/stat';
 import type { ZkReader } from '../../../zk/api/client';
+import type { CacheEntryKind } from '../../../zk/cache/cacheEntries';
 import { aclRevision, PublicValue } from '../../../zk/cache/publicValue';
 import type { ZnodeCache } from '../../../zk/cache/znodeCache';
-import type { CacheEntryKind } from '../../../zk/cache/znodeChange';
 import { inflateIfZlib } from '../../znodes/subtree/zlibCodecs';
 import { toSourceRead } from './znodeSource';
 

@@ -1,6 +1,6 @@
 import { gunzipSync, gzipSync, inflateSync, deflateSync, type ZlibOptions } from 'node:zlib';
 import { codeOf } from '../../../base/assert';
-import type { Codec, Codecs } from '../../../domain/znodes/values/codecs';
+import type { Codec, Codecs } from '../../../domain/znodes/values/layers';
 
 /** The result of a zlib call with `info: true`, which Node's type definitions don't cover. */
 interface WithEngine {

@@ -229,3 +229,11 @@ export function toCreateOptions(mode: ZnodeMode): Pick<CreateOptions, 'mode' | '
       return { mode: 'persistentTtl', ttlMs: mode.ttlMs };
   }
 }
+
+/**
+ * Whether the connection now points to other servers or another chroot than when the change was
+ * made.
+ */
+export function isElsewhere(place: UndoEntry['place']): boolean {
+  return place.then !== undefined && matchPlace(place) !== 'same';
+}

@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
-import { isProblems } from '../../../domain/common/problem';
 import { gatewayOf, type AddressMap } from '../../../domain/znodes/connection/addressMap';
 import {
   hasLogin,
@@ -10,7 +9,7 @@ import {
 } from '../../../domain/znodes/connection/connection';
 import { cleanName } from '../../../domain/znodes/connection/connectionEntry';
 import type { ClientOptions } from '../../../zk/api/clientOptions';
-import { formatHost, parseConnectString, type HostPort } from '../../../zk/api/connectString';
+import { chrootOf, formatHost, hostsOf, type HostPort } from '../../../zk/api/connectString';
 import { sharesServer } from '../../../zk/api/sharesServer';
 import { resolveTlsPaths, type CertificateFiles } from '../../../zk/transport/certificateFiles';
 import type { PodEnsemble } from '../../../zk/transport/kubernetes';
@@ -20,7 +19,7 @@ import {
   type Login,
   type Secret,
 } from '../../shared/host/secrets';
-import { WentBack, type PromptHeader } from '../../shared/prompts/prompter';
+import { editDraft, type PromptHeader } from '../../shared/prompts/prompter';
 import type { Services } from '../../shared/services';
 import { clientOptions } from '../clientOptions';
 import { isLocal } from '../credentials';
@@ -106,13 +105,7 @@ export function createWizard(start: WizardStart, context: WizardContext): Wizard
 /** Runs prompts that change the draft. On *Back*, reverts their changes and returns false. */
 export async function tryEdit({ draft }: Wizard, edit: () => Promise<void>): Promise<boolean> {
   const before = { ...draft };
-  try {
-    await edit();
-  } catch (error) {
-    if (!(error instanceof WentBack)) throw error;
-    Object.assign(draft, before);
-    return false;
-  }
+  if (!(await editDraft(draft, edit))) return false;
   // Write access to a local server doesn't carry over to remote servers.
   if (before.access === 'writable' && areServersLocal(before) && !areServersLocal(draft)) {
     draft.access = undefined;
@@ -175,13 +168,13 @@ const POD_SUFFIX = /-\d+\.[^.]+\.[^.]+\.svc\.cluster\.local$/;
  */
 export function getName({ draft, start }: Wizard): string {
   if (draft.name !== '') return draft.name;
-  const parsed = parseConnectString(draft.connectString);
-  const [first] = isProblems(parsed) ? [] : parsed.hosts;
-  if (isProblems(parsed) || !first) return '';
+  const [first] = hostsOf(draft.connectString);
+  if (!first) return '';
+  const chroot = chrootOf(draft.connectString);
   const candidates = [
     areServersLocal(draft) ? l10n.t('Local') : first.host.replace(POD_SUFFIX, ''),
-    first.host + parsed.chroot,
-    formatHost(first) + parsed.chroot,
+    first.host + chroot,
+    formatHost(first) + chroot,
   ];
   return candidates.map(cleanName).find((name) => !start.takenNames.includes(name)) ?? '';
 }
@@ -262,11 +255,8 @@ export function buildSecret(wizard: Wizard): Secret | undefined {
 }
 
 export function buildClientOptions(wizard: Wizard): ClientOptions {
-  return clientOptions(
-    resolveTlsPaths(buildAnswers(wizard), wizard.files),
-    buildSecret(wizard),
-    {},
-  );
+  const profile = resolveTlsPaths(buildAnswers(wizard), wizard.files);
+  return clientOptions(profile, buildSecret(wizard), {});
 }
 
 /** Whether the connection is new, or an edit changed how it connects. */

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { locateFile } from '../../../domain/znodes/connection/connectionFiles';
+import { locateFile } from '../../../domain/znodes/connection/connectionTls';
 import { checkFiles, readKeyMaterial, validateFile } from '../../../zk/transport/certificateFiles';
 import { outdatedStoreError } from '../../../zk/transport/pkcs12';
 import { ButtonPressed, type InputPrompt } from '../../shared/prompts/prompter';

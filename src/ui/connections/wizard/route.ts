@@ -115,11 +115,7 @@ async function askPods(wizard: Wizard): Promise<void> {
 }
 
 async function queryCluster<T>(wizard: Wizard, question: () => Promise<T>): Promise<T> {
-  const info = {
-    ...wizard.header,
-    message: l10n.t('Querying the cluster…'),
-    detail: l10n.t('Press Escape to stop.'),
-  };
+  const info = { ...wizard.header, message: l10n.t('Querying the cluster…') };
   try {
     return await wizard.ui.progress(info, question);
   } catch (error) {

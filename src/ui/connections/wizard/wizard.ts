@@ -3,7 +3,6 @@ import type { Secret } from '../../shared/host/secrets';
 import { Canceled, ButtonPressed } from '../../shared/prompts/prompter';
 import { withProductionLabel } from '../../shared/znodes/target';
 import { formatHosts } from '../credentials';
-import { describeOutcome } from '../outcomeText';
 import type { TestOutcome } from '../testConnection';
 import { acceptSending, askMissingPasswords } from './credentials';
 import {
@@ -18,10 +17,16 @@ import {
   type WizardStart,
   buildClientOptions,
 } from './draft';
-import { editFields, EDITORS } from './fields';
+import {
+  askFirstHosts,
+  askMissingHosts,
+  askMissingName,
+  editFields,
+  EDITORS,
+  setHosts,
+} from './fields';
 import { askMissingPassphrase } from './files';
-import { askFirstHosts, askMissingHosts, askMissingName, setHosts } from './questions';
-import { type Remedy, remedies } from './remedies';
+import { describeOutcome, remedies, type Remedy } from './remedies';
 import { askTunnel } from './route';
 
 export interface WizardRequest extends WizardStart {

@@ -6,10 +6,9 @@ import { UserError } from '../../../base/userError';
 import { displayName } from '../../../domain/znodes/displayName';
 import { ZkError } from '../../../zk/api/errors';
 import { describeError } from '../../../zk/api/errorText';
-import { Canceled } from '../prompts/prompter';
+import { Canceled, type Prompter } from '../prompts/prompter';
 import { plainText } from '../text/plainText';
 import { Commands } from './contributions';
-import { requestSignIn } from './signIn';
 
 /**
  * Declared as a method so that a handler may narrow its parameters to what its menus pass.
@@ -109,4 +108,28 @@ function findDeniedConnectionId(error: unknown): string | undefined {
 
 function isCancellation(error: unknown): boolean {
   return error instanceof Canceled || error instanceof vscode.CancellationError || isAbort(error);
+}
+
+/** Sets a context key for the manifest's `when` clauses. */
+export const setContext = (key: string, value: boolean): Thenable<unknown> =>
+  vscode.commands.executeCommand('setContext', key, value);
+
+/** Signs in to an open connection. Returns false if the user cancels. */
+async function requestSignIn(connectionId: string): Promise<boolean> {
+  const isDone = await vscode.commands.executeCommand(Commands.connectionSignIn, { connectionId });
+  return isDone === true;
+}
+
+/** Offers to sign in during an operation. Returns true if the caller should retry. */
+export async function askToSignIn(
+  connectionId: string,
+  message: string,
+  ui: Pick<Prompter, 'decide'>,
+): Promise<boolean> {
+  const wants = await ui.decide({
+    message,
+    detail: l10n.t('Sign in as a user with that permission to try again.'),
+    actions: [{ label: l10n.t('Sign In…'), value: true }],
+  });
+  return wants === true && requestSignIn(connectionId);
 }

@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../../base/disposable';
 import type { Services } from '../services';
+import { setContext } from './commands';
 import { ContextKeys, SCHEME } from './contributions';
 
 /**
@@ -11,7 +12,7 @@ export function registerContextKeys({ connections, sessions }: Services): Dispos
   const set = (key: string, value: boolean): void => {
     if (known.get(key) === value) return;
     known.set(key, value);
-    void vscode.commands.executeCommand('setContext', key, value);
+    void setContext(key, value);
   };
   const update = (): void => {
     set(ContextKeys.hasConnections, connections.profiles.length > 0);

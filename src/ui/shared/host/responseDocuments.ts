@@ -1,18 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { Disposable } from '../../../base/disposable';
-import { findColumnShowing } from './editorColumns';
+import { findColumnShowing } from './editors';
 import { VirtualDocuments } from './virtualDocuments';
 
 /** Shows server responses as read-only documents. Each is kept until its document closes. */
-export class ResponseDocuments implements Disposable {
-  private readonly documents: VirtualDocuments;
+export class ResponseDocuments extends VirtualDocuments {
   private count = 0;
 
   /** @param scheme the URI scheme, unique to the owner */
   constructor(scheme: string) {
-    const evictedText = l10n.t('This answer is no longer available. Ask the server again.');
-    this.documents = new VirtualDocuments(scheme, evictedText);
+    super(scheme, l10n.t('This answer is no longer available. Ask the server again.'));
   }
 
   /** Shows a text under a name such as `mntr 127.0.0.1:2181`. */
@@ -23,23 +20,16 @@ export class ResponseDocuments implements Disposable {
     { beside = false }: { readonly beside?: boolean } = {},
   ): Promise<void> {
     const path = `/${++this.count}/${name.replaceAll('/', ' ')}`;
-    const document = await this.documents.open({ path }, text, language);
+    const document = await this.open({ path }, text, language);
     const viewColumn = beside ? this.columnBeside() : vscode.ViewColumn.Active;
-    await vscode.window.showTextDocument(document, {
-      preview: true,
-      viewColumn,
-      preserveFocus: beside,
-    });
+    const options = { preview: true, viewColumn, preserveFocus: beside };
+    await vscode.window.showTextDocument(document, options);
   }
 
   /** Reuses the column of an earlier response, unless that would cover the active editor. */
   private columnBeside(): vscode.ViewColumn {
-    const earlier = findColumnShowing(({ scheme }) => scheme === this.documents.scheme);
+    const earlier = findColumnShowing(({ scheme }) => scheme === this.scheme);
     const isActive = earlier === vscode.window.tabGroups.activeTabGroup.viewColumn;
     return earlier === undefined || isActive ? vscode.ViewColumn.Beside : earlier;
-  }
-
-  dispose(): void {
-    this.documents.dispose();
   }
 }

@@ -1,6 +1,7 @@
 import { homedir } from 'node:os';
 import * as vscode from 'vscode';
-import type { Folders } from '../../../domain/znodes/connection/connectionFiles';
+import type { Event } from '../../../base/event';
+import type { Folders } from '../../../domain/znodes/connection/connectionTls';
 import { parseRules, type DecodeRule } from '../../../domain/znodes/values/rules';
 import type { RateLimit } from '../../../zk/api/rateLimiter';
 import { PREFIX, Settings } from './contributions';
@@ -16,11 +17,7 @@ export function showValues(): 'always' | 'exceptProduction' | 'never' {
   return value === 'always' || value === 'never' ? value : 'exceptProduction';
 }
 
-export function onDidChangeShowValues(listener: () => void): vscode.Disposable {
-  return vscode.workspace.onDidChangeConfiguration((event) => {
-    if (event.affectsConfiguration(`${PREFIX}.${Settings.showValues}`)) listener();
-  });
-}
+export const onDidChangeShowValues = onDidChange(Settings.showValues);
 
 /** The AdminServer port, which is the same for every server. */
 export function adminPort(): number {
@@ -33,11 +30,7 @@ export function ensembleIntervalMs(): number {
   return 1000 * Math.min(3600, Math.max(2, seconds));
 }
 
-export function onDidChangeEnsembleInterval(listener: () => void): vscode.Disposable {
-  return vscode.workspace.onDidChangeConfiguration((event) => {
-    if (event.affectsConfiguration(`${PREFIX}.${Settings.ensembleInterval}`)) listener();
-  });
-}
+export const onDidChangeEnsembleInterval = onDidChange(Settings.ensembleInterval);
 
 /** A setting that names a program to run, so a workspace can't set it. It is '' until it is set. */
 export const commandSetting = (
@@ -85,11 +78,7 @@ export const decodeRules = (): readonly DecodeRule[] => readDecoders().rules;
 /** Error messages for the invalid decoder rules. */
 export const decodeRuleProblems = (): readonly string[] => readDecoders().problems;
 
-export function onDidChangeDecodeRules(listener: () => void): vscode.Disposable {
-  return vscode.workspace.onDidChangeConfiguration((event) => {
-    if (event.affectsConfiguration(`${PREFIX}.${Settings.decoders}`)) listener();
-  });
-}
+export const onDidChangeDecodeRules = onDidChange(Settings.decoders);
 
 /** Prepends a rule to the workspace setting if there is one, otherwise to the user setting. */
 export async function addDecodeRule(rule: DecodeRule): Promise<void> {
@@ -110,4 +99,12 @@ function read(name: string): number {
   return Number(
     typeof value === 'number' && value > 0 ? value : settings.inspect(name)?.defaultValue,
   );
+}
+
+/** Returns the event for changes to one of our settings. */
+export function onDidChange(name: string): Event<void> {
+  return (listener) =>
+    vscode.workspace.onDidChangeConfiguration((event) => {
+      if (event.affectsConfiguration(`${PREFIX}.${name}`)) listener();
+    });
 }

@@ -4,7 +4,7 @@ import {
   validatePrometheusUrl,
   validateSelector,
 } from '../../../domain/znodes/connection/prometheus';
-import { type PromptHeader, type Prompter, WentBack } from './prompter';
+import { unlessBack, type Prompter, type PromptHeader } from './prompter';
 
 /** Prompts for a Prometheus URL and a selector. Returns undefined if the user clears the URL. */
 export async function askPrometheus(
@@ -22,18 +22,16 @@ export async function askPrometheus(
     });
     url = typed.trim();
     if (url === '') return undefined;
-    try {
-      const selector = await ui.input({
+    const selector = await unlessBack(
+      ui.input({
         ...header,
         canGoBack: true,
         prompt: l10n.t('Labels that select this ensemble. Leave empty if it is the only one.'),
         placeholder: '{job="zk"}',
         value: current?.selector ?? '',
         validate: validateSelector,
-      });
-      return { url, selector: selector.trim() };
-    } catch (error) {
-      if (!(error instanceof WentBack)) throw error;
-    }
+      }),
+    );
+    if (selector !== undefined) return { url, selector: selector.trim() };
   }
 }

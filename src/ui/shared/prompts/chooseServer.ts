@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../../base/userError';
-import { isProblems } from '../../../domain/common/problem';
-import { formatHost, parseConnectString, type HostPort } from '../../../zk/api/connectString';
+import { formatHost, hostsOf, type HostPort } from '../../../zk/api/connectString';
 import type { Session } from '../../../zk/sessions';
 import type { Prompter } from './prompter';
 
@@ -11,8 +10,7 @@ export async function chooseServer(
   ui: Prompter,
   title: string,
 ): Promise<HostPort> {
-  const parsed = parseConnectString(session.options.connectString);
-  const hosts = isProblems(parsed) ? [] : parsed.hosts;
+  const hosts = hostsOf(session.options.connectString);
   const [first, second] = hosts;
   if (!first) throw new UserError(l10n.t('This connection has no servers.'));
   if (!second) return first;

@@ -99,8 +99,8 @@ export interface Decision<T> {
 
 export interface ProgressInfo extends PromptHeader {
   readonly message: string;
-  /** Explains how to cancel. */
-  readonly detail: string;
+  /** Explains how to cancel, if there is more to say than “Press Escape to stop.” */
+  readonly detail?: string;
 }
 
 /** A non-blocking notification. Its actions are commands, which report their own errors. */
@@ -138,6 +138,24 @@ export interface Prompter {
     task: (signal: AbortSignal, report: (status: string) => void) => Promise<T>,
   ): Promise<T>;
   notify(notice: Notice): void;
+}
+
+/** Runs prompts that *Back* abandons, and then returns undefined. */
+export async function unlessBack<T>(prompts: Promise<T>): Promise<T | undefined> {
+  try {
+    return await prompts;
+  } catch (error) {
+    if (error instanceof WentBack) return undefined;
+    throw error;
+  }
+}
+
+/** Runs prompts that change a draft. On *Back*, reverts their changes and returns false. */
+export async function editDraft(draft: object, edit: () => Promise<void>): Promise<boolean> {
+  const before = { ...draft };
+  const isDone = await unlessBack(edit().then(() => true));
+  if (!isDone) Object.assign(draft, before);
+  return isDone === true;
 }
 
 /** A wizard step: prompts, stores the answer and returns the next step. */

@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { Coalescer } from '../../../base/async';
 import { DisposableStore } from '../../../base/disposable';
@@ -132,7 +133,7 @@ export class QuickInput implements Prompter {
   ): Promise<T> {
     const abort = new AbortController();
     const box = vscode.window.createQuickPick();
-    const { message, detail } = info;
+    const { message, detail = l10n.t('Press Escape to stop.') } = info;
     const show = (status?: string): void => {
       const label = `$(loading~spin) ${plainText(message)}`;
       const description = status === undefined ? {} : { description: plainText(status) };

@@ -1,6 +1,5 @@
-import { isProblems } from '../../../domain/common/problem';
 import { parsePath, type ZPath } from '../../../domain/znodes/path';
-import { parseConnectString } from '../../../zk/api/connectString';
+import { chrootOf } from '../../../zk/api/connectString';
 import type { ConnectionRoute } from '../../../zk/sessions';
 
 /**
@@ -11,8 +10,7 @@ export function withoutChroot(
   full: string,
   { connectString }: Pick<ConnectionRoute, 'connectString'>,
 ): ZPath | undefined {
-  const parsed = parseConnectString(connectString);
-  const chroot = isProblems(parsed) ? '' : parsed.chroot;
+  const chroot = chrootOf(connectString);
   const path = full === chroot ? '/' : full.startsWith(`${chroot}/`) && full.slice(chroot.length);
   return path === false ? undefined : parsePath(path);
 }

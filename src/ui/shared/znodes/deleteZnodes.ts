@@ -14,12 +14,12 @@ import {
 } from '../../../services/znodes/changes/plans/deletePlan';
 import { scan, type SubtreeScan } from '../../../services/znodes/changes/scan';
 import { Commands } from '../host/contributions';
-import type { TypedConfirmation } from './confirmRisks';
 import {
-  type ChangeConfirmation,
   ChangeFlow,
-  type ChangeServices,
   MAX_SMALL_CHANGE,
+  type ChangeConfirmation,
+  type ChangeServices,
+  type TypedConfirmation,
 } from './runChange';
 import { formatTargetName } from './target';
 import type { DescribeRingImpact, ZnodeLocation } from './znodeLocation';

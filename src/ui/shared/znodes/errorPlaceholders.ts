@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { DisposableOwner } from '../../../base/disposable';
 import type { Sessions } from '../../../zk/sessions';
 import { PLACEHOLDER_LANGUAGE } from '../host/contributions';
-import { getOpenUris } from './openUris';
+import { findDocument, isInTab, setDocumentLanguage } from '../host/editors';
 
 /** An mtime older than any real value, so that VS Code reloads once the value is available. */
 const PLACEHOLDER_MTIME = -1;
@@ -35,7 +35,7 @@ export class ErrorPlaceholders extends DisposableOwner {
         for (const { uri } of this.errors.values()) if (uri.authority === id) reload(uri);
       }),
     );
-    const follow = (document: vscode.TextDocument): void => void this.setLanguage(document);
+    const follow = (document: vscode.TextDocument): void => void this.updateLanguage(document);
     // Wait until it is visible: VS Code closes a document whose language changes before it is
     // shown.
     this.store.add(
@@ -90,26 +90,20 @@ export class ErrorPlaceholders extends DisposableOwner {
     const key = uri.toString();
     // VS Code has its own page for missing files, and keeps showing a value that it already loaded.
     const isGone = error instanceof vscode.FileSystemError && error.code === 'FileNotFound';
-    const isOpen = vscode.workspace.textDocuments.some(
-      (document) => document.uri.toString() === key,
-    );
-    const isInTab = getOpenUris().some((tabUri) => tabUri.toString() === key);
-    const isExplained = !isGone && (!isOpen || this.has(uri)) && isInTab;
+    const isExplained = !isGone && (!findDocument(uri) || this.has(uri)) && isInTab(uri);
     if (!isExplained || !(error instanceof Error)) throw error;
     this.errors.set(key, { uri, error });
     return new TextEncoder().encode(error.message);
   }
 
-  private async setLanguage(document: vscode.TextDocument): Promise<void> {
+  private async updateLanguage(document: vscode.TextDocument): Promise<void> {
     if (document.uri.scheme !== this.scheme) return;
     const key = document.uri.toString();
     const [is, was] = [this.errors.has(key), isErrorPlaceholder(document)];
     if (is === was) return;
     if (is) this.languages.set(key, document.languageId);
     const language = is ? PLACEHOLDER_LANGUAGE : this.languages.get(key);
-    await vscode.languages
-      .setTextDocumentLanguage(document, language ?? 'plaintext')
-      .then(undefined, () => undefined); // the document was closed in the meantime
+    await setDocumentLanguage(document, language ?? 'plaintext');
   }
 }
 

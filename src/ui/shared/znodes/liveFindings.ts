@@ -1,4 +1,4 @@
-import { DisposableStore, type Disposable } from '../../../base/disposable';
+import { DisposableOwner } from '../../../base/disposable';
 import { Emitter } from '../../../base/event';
 import type { Finding } from '../../../domain/findings/finding';
 import { markPaths, type Mark } from '../../../domain/findings/marks';
@@ -10,8 +10,7 @@ interface ConnectionPaths {
 }
 
 /** The application findings that the tree keeps current, by connection. */
-export class LiveFindings implements Disposable {
-  private readonly store = new DisposableStore();
+export class LiveFindings extends DisposableOwner {
   private readonly marks = new Map<string, ReadonlyMap<ZPath, Mark>>();
   private readonly changed = this.store.add(new Emitter<ConnectionPaths>());
   private readonly followed = this.store.add(new Emitter<ConnectionPaths>());
@@ -47,10 +46,6 @@ export class LiveFindings implements Disposable {
     const first = followed.flatMap(({ paths }) => paths.slice(0, 1));
     const paths = [...first, ...followed.flatMap((finding) => finding.paths.slice(1))];
     this.followed.fire({ connectionId, paths: preferred ? [preferred, ...paths] : paths });
-  }
-
-  dispose(): void {
-    this.store.dispose();
   }
 }
 

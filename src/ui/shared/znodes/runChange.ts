@@ -1,15 +1,26 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../../base/userError';
 import type { ConnectionProfile } from '../../../domain/znodes/connection/connection';
-import type { ChangePlan, WriteCounts } from '../../../services/znodes/changes/changePlan';
-import { describeRecreated, formatProgress } from '../../../services/znodes/changes/changeText';
+import { displayName } from '../../../domain/znodes/displayName';
+import type {
+  ApplyOutcome,
+  ChangePlan,
+  Refusal,
+  WriteCounts,
+} from '../../../services/znodes/changes/changePlan';
+import {
+  describeRecreated,
+  describeRefusals,
+  describeStop,
+  formatProgress,
+} from '../../../services/znodes/changes/changeText';
 import {
   commitChange,
   hasNewRisks,
   reviewChange,
   type ChangeResult,
-  type Review,
   type Consent,
+  type Review,
 } from '../../../services/znodes/changes/pipeline';
 import {
   describeHazards,
@@ -19,19 +30,20 @@ import {
 } from '../../../services/znodes/changes/reviewText';
 import type { ChangeKind } from '../../../services/znodes/undo/journal';
 import { chrootOf } from '../../../zk/api/connectString';
+import { ZkError, type ZkErrorCode } from '../../../zk/api/errors';
 import { RateLimiter } from '../../../zk/api/rateLimiter';
 import type { Session, Sessions } from '../../../zk/sessions';
 import { Commands } from '../host/contributions';
+import type { ProgressRunner } from '../prompts/progress';
 import { Canceled, type Notice, type Prompter } from '../prompts/prompter';
 import type { Services } from '../services';
 import { MAX_DIALOG_LINES } from '../text/plainText';
-import { askForConsent, askToType, isTyped, type TypedConfirmation } from './confirmRisks';
 import {
-  withProductionLabel,
   formatTargetName,
   requireWritable,
-  type WriteTarget,
+  withProductionLabel,
   type ConnectionLookup,
+  type WriteTarget,
 } from './target';
 
 /** A change to more znodes than this is large, and takes one more confirmation. */
@@ -196,4 +208,121 @@ export class ChangeFlow {
     if (question.typed) await askToType(question.typed, ui);
     return shown;
   }
+}
+
+const ERROR_CODES: Partial<Record<Refusal['why'], ZkErrorCode>> = {
+  exists: 'NodeExists',
+  changed: 'BadVersion',
+  gone: 'NoNode',
+  noPermission: 'NoAuth',
+};
+
+/**
+ * A change to one znode, such as a save. Unlike a bulk change, it shows no progress notification,
+ * and it fails with an error instead of counting what it skipped.
+ */
+export class SingleWrite extends ChangeFlow {
+  /** @param title of the prompt that the write follows. That prompt then shows the progress. */
+  constructor(connectionId: string, services: ChangeServices, title?: string) {
+    const detail = l10n.t('Press Escape to stop waiting.');
+    const withProgress: ProgressRunner = (message, task) => {
+      const run = (signal: AbortSignal) => task(signal, () => undefined);
+      return title === undefined
+        ? run(new AbortController().signal)
+        : services.ui.progress({ title, message, detail }, run);
+    };
+    super(connectionId, { ...services, withProgress });
+  }
+
+  /**
+   * Confirms, journals and applies the change. If it overwrote a znode that had just been
+   * re-created, it resolves, and the outcome's `stop` says so.
+   * @throws `Canceled` if the user declines, or a `ZkError` as if the write had been sent directly
+   */
+  async write<Outcome extends ApplyOutcome>(
+    review: Review<Outcome>,
+    question: ChangeConfirmation,
+    progress = '',
+  ): Promise<ChangeResult<Outcome>> {
+    this.throwIfRefused(review.changes.refused);
+    const result = await this.commit(review, question, progress);
+    const { stop, refused } = result.outcome;
+    if (stop?.reason === 'canceled') throw new Canceled();
+    if (stop?.error instanceof Error) throw stop.error;
+    if (stop && stop.reason !== 'replaced') throw new UserError(describeStop(stop));
+    this.throwIfRefused(refused);
+    return result;
+  }
+
+  override report(result: ChangeResult<WriteCounts>, notice: Notice): void {
+    const { stop } = result.outcome;
+    if (stop) this.ui.notify({ severity: 'warning', message: describeStop(stop) });
+    else super.report(result, notice);
+  }
+
+  private throwIfRefused(refused: readonly Refusal[]): void {
+    const [first] = refused;
+    if (!first) return;
+    const code = ERROR_CODES[first.why];
+    if (!code) throw new UserError(describeRefusals(refused).join(' '));
+    const error = new ZkError(code, `write ${first.path}`, first.path);
+    if (code === 'NoAuth') error.connectionId = this.session.id; // for the Sign In button
+    throw error;
+  }
+}
+
+export interface TypedConfirmation {
+  readonly title: string;
+  readonly prompt: string;
+  /** The text that the user must type. Its escaped display form is accepted too. */
+  readonly text: string;
+}
+
+/** The consents that a dialog's button can't grant. */
+const isTyped = (consent: Consent): boolean =>
+  consent === 'dataLoss' || consent === 'unverifiedDelete';
+
+/**
+ * Asks for the connection's name, which also makes the user look at where the change goes.
+ * @returns the risks that the prompt named, and that the user has therefore accepted
+ * @throws `Canceled` if the user declines
+ */
+async function askForConsent(
+  needed: readonly Consent[],
+  target: WriteTarget,
+  ui: Pick<Prompter, 'input'>,
+): Promise<Consent[]> {
+  const name = displayName(target.name);
+  const prompts: [Consent, string][] = [
+    [
+      'dataLoss',
+      l10n.t('Type {0}, the connection’s name, to accept the loss of application data.', name),
+    ],
+    [
+      'unverifiedDelete',
+      l10n.t('Type {0}, the connection’s name, to delete the znodes that the source lacks.', name),
+    ],
+  ];
+  const named = prompts.filter(([consent]) => needed.includes(consent));
+  const title = l10n.t('Write to {0}', formatTargetName(target));
+  await askToType(
+    { title, prompt: named.map(([, prompt]) => prompt).join(' '), text: target.name },
+    ui,
+  );
+  return named.map(([consent]) => consent);
+}
+
+/** Throws `Canceled` unless the user types the text. */
+async function askToType(
+  { title, prompt, text }: TypedConfirmation,
+  ui: Pick<Prompter, 'input'>,
+): Promise<void> {
+  const shown = displayName(text);
+  await ui.input({
+    title,
+    prompt,
+    placeholder: shown,
+    validate: (typed) =>
+      typed === text || typed === shown ? undefined : l10n.t('Type {0} to continue.', shown),
+  });
 }

@@ -2,29 +2,26 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { UserError } from '../../../base/userError';
 import { baseName } from '../../../domain/znodes/path';
-import type { ZnodeStat } from '../../../domain/znodes/stat';
-import { isOneLineJson } from '../../../domain/znodes/values/formatJson';
+import { isOneLineJson } from '../../../domain/znodes/values/prettyPrint';
 import { ZkError } from '../../../zk/api/errors';
 import { describeError } from '../../../zk/api/errorText';
-import type { Session } from '../../../zk/sessions';
 import { Commands } from '../../shared/host/contributions';
+import { findDocument } from '../../shared/host/editors';
 import { decodeRules } from '../../shared/host/settings';
 import type { PickItem } from '../../shared/prompts/prompter';
 import type { Services } from '../../shared/services';
+import { plainText } from '../../shared/text/plainText';
 import { describeTime } from '../../shared/text/relativeTime';
-import { PREVIEW_BYTES } from '../../shared/znodes/preview';
-import { toReadableValue } from '../../shared/znodes/readableValue';
 import type { ChangeServices } from '../../shared/znodes/runChange';
-import { snapshotUri } from '../../shared/znodes/snapshotUri';
-import { znodeUri } from '../../shared/znodes/uri';
+import { snapshotUri, znodeUri } from '../../shared/znodes/uri';
+import { PREVIEW_BYTES, toReadableValue } from '../../shared/znodes/valueText';
 import {
   isSameLocation,
   toZnodeLocation,
   type ZnodeLocation,
 } from '../../shared/znodes/znodeLocation';
-import { getDiffUri, openDiff, requireZnode, shortPath, getActiveEarlierValue } from './diff';
 import type { ValueVersion } from './earlier';
-import { historyKey } from './snapshots';
+import { getActiveEarlierValue, historyKey, requireZnode } from './snapshots';
 
 type CompareServices = Pick<Services, keyof ChangeServices | 'valueHistory'>;
 
@@ -111,7 +108,7 @@ export class Comparisons {
     const bytes = await this.readDecoded(znode).catch(() => new Uint8Array());
     const left = snapshotUri(znode, isShownFormatted(znode, bytes) ? 'formatted' : 'now');
     const title = l10n.t('{0} (server ↔ editor)', shortPath(baseName(znode.path)));
-    await openDiff(left, getDiffUri(znode, false), title);
+    await openDiff(left, znodeUri(znode.connectionId, znode.path), title);
   }
 
   /** @param target may carry the value's `czxid` and `version`; otherwise the user picks a value */
@@ -159,11 +156,17 @@ export class Comparisons {
     await openDiff(snapshotUri(left, 'now'), await this.documentOf(right), title);
   }
 
+  /**
+   * Returns the znode's editable document, or a full read-only snapshot if the document is truncated
+   * or reformatted, which would hide differences or add false ones.
+   */
   private async documentOf(znode: ZnodeLocation): Promise<vscode.Uri> {
+    const uri = znodeUri(znode.connectionId, znode.path);
     // Show unsaved text even if the znode has been deleted.
-    if (isUnsaved(znode)) return getDiffUri(znode, false);
+    if (isUnsaved(znode)) return uri;
     const bytes = await this.readDecoded(znode);
-    return getDiffUri(znode, bytes.length > PREVIEW_BYTES || isShownFormatted(znode, bytes));
+    const isAltered = bytes.length > PREVIEW_BYTES || isShownFormatted(znode, bytes);
+    return isAltered && !isUnsaved(znode) ? snapshotUri(znode, 'now') : uri;
   }
 
   private async readDecoded(znode: ZnodeLocation): Promise<Uint8Array> {
@@ -172,25 +175,17 @@ export class Comparisons {
   }
 
   /** Reads up front, because the diff editor wouldn't explain why one side failed to load. */
-  private async read({
-    connectionId,
-    path,
-  }: ZnodeLocation): Promise<{ data: Uint8Array; stat: ZnodeStat }> {
-    const session = this.requireSession(connectionId);
+  private async read({ connectionId, path }: ZnodeLocation) {
+    const session = this.services.sessions.get(connectionId);
+    const name = this.nameOf(connectionId);
+    if (!session) throw new UserError(l10n.t('Connect to {0} to see this znode.', name));
     try {
       return await session.client.getData(path);
     } catch (error) {
       if (!(error instanceof ZkError)) throw error;
       const reason = describeError(error, session.identity);
-      const where = `${this.nameOf(connectionId)} ${path}`;
-      throw new UserError(l10n.t('{0}: {1}', where, reason), { cause: error });
+      throw new UserError(l10n.t('{0}: {1}', `${name} ${path}`, reason), { cause: error });
     }
-  }
-
-  private requireSession(connectionId: string): Session {
-    const session = this.services.sessions.get(connectionId);
-    if (session) return session;
-    throw new UserError(l10n.t('Connect to {0} to see this znode.', this.nameOf(connectionId)));
   }
 
   private nameOf(connectionId: string): string {
@@ -198,10 +193,8 @@ export class Comparisons {
   }
 }
 
-function findOpenDocument({ connectionId, path }: ZnodeLocation): vscode.TextDocument | undefined {
-  const uri = znodeUri(connectionId, path).toString();
-  return vscode.workspace.textDocuments.find((document) => document.uri.toString() === uri);
-}
+const findOpenDocument = ({ connectionId, path }: ZnodeLocation) =>
+  findDocument(znodeUri(connectionId, path));
 
 function isUnsaved(znode: ZnodeLocation): boolean {
   return findOpenDocument(znode)?.isDirty ?? false;
@@ -211,4 +204,17 @@ function isUnsaved(znode: ZnodeLocation): boolean {
 function isShownFormatted(znode: ZnodeLocation, value: Uint8Array): boolean {
   const lineCount = findOpenDocument(znode)?.lineCount ?? 0;
   return lineCount > 2 && isOneLineJson(new TextDecoder().decode(value));
+}
+
+const NAME_LENGTH = 80;
+
+/** Opens VS Code's diff editor; the right side must be the one that a save or restore would write. */
+export async function openDiff(left: vscode.Uri, right: vscode.Uri, title: string): Promise<void> {
+  await vscode.commands.executeCommand('vscode.diff', left, right, plainText(title));
+}
+
+/** Truncates the start of a path that is too long for a tab label. */
+function shortPath(path: string): string {
+  if (path.length <= NAME_LENGTH) return path;
+  return `…${path.slice(-NAME_LENGTH).replace(/^[\udc00-\udfff]/, '')}`;
 }

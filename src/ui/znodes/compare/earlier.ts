@@ -3,7 +3,7 @@ import { UserError } from '../../../base/userError';
 import { bytes } from '../../../domain/common/numbers';
 import { displayName } from '../../../domain/znodes/displayName';
 import type { ZPath } from '../../../domain/znodes/path';
-import type { ZnodeStat } from '../../../domain/znodes/stat';
+import { sameVersion, type ZnodeStat } from '../../../domain/znodes/stat';
 import { equalBytes } from '../../../domain/znodes/values/bytes';
 import type { EarlierValue } from '../../../domain/znodes/values/history';
 import { planOverwrite } from '../../../services/znodes/changes/plans/updatePlan';
@@ -11,9 +11,8 @@ import { readJournaledValues } from '../../../services/znodes/undo/journaledValu
 import { ZkError } from '../../../zk/api/errors';
 import { describeWriteError } from '../../../zk/api/errorText';
 import type { Services } from '../../shared/services';
-import { formatExcerpt } from '../../shared/text/excerpt';
-import type { ChangeServices } from '../../shared/znodes/runChange';
-import { SingleWrite } from '../../shared/znodes/singleWrite';
+import { SingleWrite, type ChangeServices } from '../../shared/znodes/runChange';
+import { formatExcerpt } from '../../shared/znodes/valueText';
 
 /** Identifies one value among a path's earlier values. */
 export type ValueVersion = Pick<EarlierValue, 'czxid' | 'version'>;
@@ -47,11 +46,13 @@ export async function chooseEarlier(
   const { values, afterImages } = await readJournaledValues(undo, connectionId, path);
   for (const value of values) valueHistory.add(key, value);
   const earlier = valueHistory.of(key).filter(({ data }) => !equalBytes(data, now.data));
-  const named = earlier.find((value) => isSameVersion(value, wanted));
+  const named = earlier.find(
+    ({ czxid, version }) => czxid === wanted?.czxid && version === wanted.version,
+  );
   if (named) return named;
   if (earlier.length === 0) throw new UserError(l10n.t('No earlier values of {0} yet.', name));
   const isOurs = (mark: ValueVersion): boolean =>
-    afterImages.some((written) => isSameVersion(written, mark));
+    afterImages.some((written) => sameVersion(written, mark));
   // Our writes are journaled, so a current value that isn't in the journal came from another
   // client.
   const isOthers = afterImages.length > 0 && !isOurs(now.stat);
@@ -116,8 +117,4 @@ export async function restoreValue(
     const refused = l10n.t('{0} was not saved: {1}.', name, why);
     throw new UserError(error.code === 'BadVersion' ? changed : refused, { cause: error });
   }
-}
-
-function isSameVersion(a: ValueVersion, b: Partial<ValueVersion> | undefined): boolean {
-  return a.czxid === b?.czxid && a.version === b.version;
 }

@@ -5,15 +5,14 @@ import { lazy } from '../../../base/lazy';
 import { UserError } from '../../../base/userError';
 import { guessLanguage } from '../../../domain/znodes/language';
 import { baseName } from '../../../domain/znodes/path';
-import { registerCommands } from '../../shared/host/commands';
-import { Commands, ContextKeys, SCHEME, SNAPSHOT_SCHEME } from '../../shared/host/contributions';
+import { registerCommands, setContext } from '../../shared/host/commands';
+import { Commands, ContextKeys, SNAPSHOT_SCHEME } from '../../shared/host/contributions';
+import { hasHexEditor, setDocumentLanguage } from '../../shared/host/editors';
 import type { Services } from '../../shared/services';
-import { parseSnapshotUri, snapshotUri } from '../../shared/znodes/snapshotUri';
-import { parseZnodeUri } from '../../shared/znodes/uri';
-import { requireZnode, getActiveEarlierValue } from './diff';
-import { SnapshotFileSystem } from './snapshots';
+import { parseSnapshotUri, parseZnodeUri, snapshotUri } from '../../shared/znodes/uri';
+import { getActiveEarlierValue, requireZnode, SnapshotFileSystem } from './snapshots';
 
-const HEX_EDITOR = { extension: 'ms-vscode.hexeditor', view: 'hexEditor.hexedit' };
+const HEX_EDITOR = 'hexEditor.hexedit';
 const LANGUAGE_SAMPLE_LENGTH = 64 * 1024;
 
 /** Registers the compare commands and the read-only formatted and hex views. */
@@ -23,9 +22,14 @@ export function registerCompare(services: Services): Disposable {
   const snapshots = store.add(new SnapshotFileSystem(sessions, valueHistory, connections));
   const options = { isCaseSensitive: true, isReadonly: true };
   store.add(vscode.workspace.registerFileSystemProvider(SNAPSHOT_SCHEME, snapshots, options));
-  store.add(vscode.workspace.onDidOpenTextDocument(setLanguage));
-  store.add(trackHexEditorContext());
-  store.add(trackEarlierValueContext());
+  store.add(vscode.workspace.onDidOpenTextDocument(detectLanguage));
+  const findHexEditor = () => void setContext(ContextKeys.hasHexEditor, hasHexEditor());
+  findHexEditor();
+  store.add(vscode.extensions.onDidChange(findHexEditor));
+  const findEarlierValue = () =>
+    void setContext(ContextKeys.isEarlierValueDiff, getActiveEarlierValue() !== undefined);
+  store.add(vscode.window.tabGroups.onDidChangeTabs(findEarlierValue));
+  store.add(vscode.window.tabGroups.onDidChangeTabGroups(findEarlierValue));
   const comparisons = store.add(
     lazy(async () => new (await import('./commands')).Comparisons(services)),
   );
@@ -36,7 +40,7 @@ export function registerCompare(services: Services): Disposable {
     }
     const uri = snapshotUri(requireZnode(target), 'bytes');
     await snapshots.readFile(uri);
-    await vscode.commands.executeCommand('vscode.openWith', uri, HEX_EDITOR.view);
+    await vscode.commands.executeCommand('vscode.openWith', uri, HEX_EDITOR);
   };
   const commands = registerCommands(log, {
     [Commands.znodeOpenInHexEditor]: openInHexEditor,
@@ -50,7 +54,7 @@ export function registerCompare(services: Services): Disposable {
   // VS Code doesn't re-read a document after saving it, so record the saved value here.
   store.add(
     vscode.workspace.onDidSaveTextDocument(({ uri }) => {
-      const znode = uri.scheme === SCHEME ? parseZnodeUri(uri) : undefined;
+      const znode = parseZnodeUri(uri);
       const session = znode && sessions.get(znode.connectionId);
       if (!session) return;
       session.client
@@ -62,35 +66,14 @@ export function registerCompare(services: Services): Disposable {
   return store;
 }
 
-function hasHexEditor(): boolean {
-  return vscode.extensions.getExtension(HEX_EDITOR.extension) !== undefined;
-}
-
-function trackHexEditorContext(): Disposable {
-  const update = (): void =>
-    void vscode.commands.executeCommand('setContext', ContextKeys.hasHexEditor, hasHexEditor());
-  update();
-  return vscode.extensions.onDidChange(update);
-}
-
-function trackEarlierValueContext(): Disposable {
-  const update = (): void => {
-    const isShown = getActiveEarlierValue() !== undefined;
-    void vscode.commands.executeCommand('setContext', ContextKeys.isEarlierValueDiff, isShown);
-  };
-  const { onDidChangeTabs, onDidChangeTabGroups } = vscode.window.tabGroups;
-  return vscode.Disposable.from(onDidChangeTabs(update), onDidChangeTabGroups(update));
-}
-
 /**
  * Detects a snapshot's language, so that both sides of a diff are highlighted even without a file
  * extension.
  */
-function setLanguage(document: vscode.TextDocument): void {
+function detectLanguage(document: vscode.TextDocument): void {
   const snapshot = parseSnapshotUri(document.uri);
   if (!snapshot || snapshot.view === 'bytes' || document.languageId !== 'plaintext') return;
   const end = document.positionAt(LANGUAGE_SAMPLE_LENGTH);
   const text = document.getText(new vscode.Range(new vscode.Position(0, 0), end));
-  const language = guessLanguage(baseName(snapshot.path), text);
-  if (language !== 'plaintext') void vscode.languages.setTextDocumentLanguage(document, language);
+  void setDocumentLanguage(document, guessLanguage(baseName(snapshot.path), text));
 }

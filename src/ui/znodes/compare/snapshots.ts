@@ -1,24 +1,26 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { DisposableOwner } from '../../../base/disposable';
+import { UserError } from '../../../base/userError';
 import { decodeUtf8, encodeUtf8 } from '../../../domain/common/textCoding';
-import type { ZnodeStat } from '../../../domain/znodes/stat';
-import { formatJson } from '../../../domain/znodes/values/formatJson';
-import { formatXml } from '../../../domain/znodes/values/formatXml';
 import type { ValueHistory } from '../../../domain/znodes/values/history';
-import type { DecodeRule } from '../../../domain/znodes/values/rules';
+import { formatJson, formatXml } from '../../../domain/znodes/values/prettyPrint';
 import { ZkError } from '../../../zk/api/errors';
 import { describeError } from '../../../zk/api/errorText';
-import type { Session, SessionChanges, Sessions } from '../../../zk/sessions';
+import type { SessionChanges, Sessions } from '../../../zk/sessions';
 import { SNAPSHOT_SCHEME } from '../../shared/host/contributions';
 import { decodeRules } from '../../shared/host/settings';
 import { DocumentWatches } from '../../shared/znodes/documentWatches';
 import { ErrorPlaceholders } from '../../shared/znodes/errorPlaceholders';
-import { toReadableValue } from '../../shared/znodes/readableValue';
-import { parseSnapshotUri, type View } from '../../shared/znodes/snapshotUri';
 import type { ConnectionLookup } from '../../shared/znodes/target';
-import { znodeUri } from '../../shared/znodes/uri';
-import type { ZnodeLocation } from '../../shared/znodes/znodeLocation';
+import {
+  getActiveEditorZnode,
+  parseSnapshotUri,
+  znodeUri,
+  type View,
+} from '../../shared/znodes/uri';
+import { toReadableValue } from '../../shared/znodes/valueText';
+import { toZnodeLocation, type ZnodeLocation } from '../../shared/znodes/znodeLocation';
 
 interface Snapshot {
   readonly data: Uint8Array;
@@ -66,11 +68,8 @@ export class SnapshotFileSystem extends DisposableOwner implements vscode.FileSy
   stat(uri: vscode.Uri): Promise<vscode.FileStat> {
     return this.placeholders.stat(uri, async () => {
       const { data, mtime } = await this.read(uri);
-      const { type, permissions } = {
-        type: vscode.FileType.File,
-        permissions: vscode.FilePermission.Readonly,
-      };
-      return { type, permissions, ctime: 0, mtime, size: data.length };
+      const permissions = vscode.FilePermission.Readonly;
+      return { type: vscode.FileType.File, permissions, ctime: 0, mtime, size: data.length };
     });
   }
 
@@ -82,27 +81,16 @@ export class SnapshotFileSystem extends DisposableOwner implements vscode.FileSy
     throw vscode.FileSystemError.FileNotADirectory(uri);
   }
 
-  createDirectory(uri: vscode.Uri): never {
-    throw vscode.FileSystemError.NoPermissions(uri);
-  }
-
-  writeFile(uri: vscode.Uri): never {
-    throw vscode.FileSystemError.NoPermissions(uri);
-  }
-
-  delete(uri: vscode.Uri): never {
-    throw vscode.FileSystemError.NoPermissions(uri);
-  }
-
-  rename(uri: vscode.Uri): never {
-    throw vscode.FileSystemError.NoPermissions(uri);
-  }
+  readonly createDirectory = refuseWrite;
+  readonly writeFile = refuseWrite;
+  readonly delete = refuseWrite;
+  readonly rename = refuseWrite;
 
   private async read(uri: vscode.Uri): Promise<Snapshot> {
     const { view, ...address } = this.parse(uri);
     if (typeof view === 'number') return this.readEarlier(address, view);
     const { data, stat } = await this.readServer(uri, address);
-    return { data: this.show(uri, address, view, data), mtime: stat.mtime };
+    return { data: this.show(address.path, view, data), mtime: stat.mtime };
   }
 
   private readEarlier(address: ZnodeLocation, id: number): Snapshot {
@@ -114,40 +102,30 @@ export class SnapshotFileSystem extends DisposableOwner implements vscode.FileSy
     throw vscode.FileSystemError.Unavailable(l10n.t('This earlier value is no longer available.'));
   }
 
-  private async readServer(
-    uri: vscode.Uri,
-    { connectionId, path }: ZnodeLocation,
-  ): Promise<{ data: Uint8Array; stat: ZnodeStat }> {
+  private async readServer(uri: vscode.Uri, { connectionId, path }: ZnodeLocation) {
     const session = this.sessions.get(connectionId);
     if (!session) {
-      throw vscode.FileSystemError.Unavailable(
-        l10n.t(
-          'Connect to {0} to see this znode.',
-          this.connections.find(connectionId)?.name ?? connectionId,
-        ),
-      );
+      const name = this.connections.find(connectionId)?.name ?? connectionId;
+      throw vscode.FileSystemError.Unavailable(l10n.t('Connect to {0} to see this znode.', name));
     }
     try {
       const { data, stat } = await session.client.getData(path);
       this.history.add(historyKey({ connectionId, path }), { data, ...stat });
       return { data, stat };
     } catch (error) {
-      throw toFileError(error, uri, session);
+      if (ZkError.is(error, 'NoNode')) throw vscode.FileSystemError.FileNotFound(uri);
+      const reason = describeError(error, session.identity);
+      throw vscode.FileSystemError.Unavailable(l10n.t('{0}: {1}', uri.path, reason));
     }
   }
 
-  private show(
-    uri: vscode.Uri,
-    { path }: ZnodeLocation,
-    view: Exclude<View, number>,
-    data: Uint8Array,
-  ): Uint8Array {
+  private show(path: string, view: Exclude<View, number>, data: Uint8Array): Uint8Array {
     if (view === 'bytes') return data;
     if (view === 'now') return toReadableValue(path, data, decodeRules()).bytes;
-    const text = prettyPrint(path, data, decodeRules());
+    const text = prettyPrint(path, data);
     if (text) return text;
     throw vscode.FileSystemError.Unavailable(
-      l10n.t('{0} is neither valid JSON nor well-formed XML.', uri.path),
+      l10n.t('{0} is neither valid JSON nor well-formed XML.', path),
     );
   }
 
@@ -176,21 +154,30 @@ export function historyKey({ connectionId, path }: ZnodeLocation): string {
   return znodeUri(connectionId, path).toString();
 }
 
-function toFileError(error: unknown, uri: vscode.Uri, session: Session): vscode.FileSystemError {
-  if (ZkError.is(error, 'NoNode')) return vscode.FileSystemError.FileNotFound(uri);
-  const reason = describeError(error, session.identity);
-  return vscode.FileSystemError.Unavailable(l10n.t('{0}: {1}', uri.path, reason));
+function refuseWrite(uri: vscode.Uri): never {
+  throw vscode.FileSystemError.NoPermissions(uri);
 }
 
 /** Pretty-prints a value. Returns undefined if it is neither JSON nor XML. */
-function prettyPrint(
-  path: string,
-  data: Uint8Array,
-  rules: readonly DecodeRule[],
-): Uint8Array | undefined {
-  const { form, bytes } = toReadableValue(path, data, rules);
+function prettyPrint(path: string, data: Uint8Array): Uint8Array | undefined {
+  const { form, bytes } = toReadableValue(path, data, decodeRules());
   const text = form === 'text' ? decodeUtf8(bytes)?.replace(/^\ufeff/, '') : undefined;
   if (text === undefined) return undefined;
   const result = /^\s*</.test(text) ? formatXml(text) : formatJson(text);
   return result === undefined ? undefined : encodeUtf8(result);
+}
+
+/** Returns the earlier value on the right side of the active diff editor, if any. */
+export function getActiveEarlierValue(): (ZnodeLocation & { readonly view: number }) | undefined {
+  const input = vscode.window.tabGroups.activeTabGroup.activeTab?.input;
+  if (!(input instanceof vscode.TabInputTextDiff)) return undefined;
+  const shown = parseSnapshotUri(input.modified);
+  return typeof shown?.view === 'number' ? { ...shown, view: shown.view } : undefined;
+}
+
+/** Returns the znode from the command argument or the active editor. Throws if there is none. */
+export function requireZnode(target: unknown): ZnodeLocation {
+  const znode = toZnodeLocation(target) ?? getActiveEditorZnode();
+  if (znode) return znode;
+  throw new UserError(l10n.t('First open a znode or select one in the Connections view.'));
 }

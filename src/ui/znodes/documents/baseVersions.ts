@@ -97,7 +97,9 @@ export class BaseVersions {
 
   private store(): void {
     const entries = [...this.unsaved].map(([uri, { czxid, version }]) => [
-      ...[uri, czxid.toString(), version],
+      uri,
+      `${czxid}`,
+      version,
     ]);
     void this.storage.update(KEY, entries);
   }

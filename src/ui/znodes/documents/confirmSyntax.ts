@@ -4,8 +4,8 @@ import { displayName } from '../../../domain/znodes/displayName';
 import { decodeValue } from '../../../domain/znodes/values/decode';
 import { findSyntaxRegression } from '../../../domain/znodes/values/syntax';
 import { zlibCodecs } from '../../../services/znodes/subtree/zlibCodecs';
+import { findDocument } from '../../shared/host/editors';
 import { decodeRules } from '../../shared/host/settings';
-import { findDocument } from './documents';
 import type { SessionPath, SaveContext } from './save';
 
 /**

@@ -3,6 +3,8 @@ import { truncateUtf8 } from '../../../domain/znodes/text';
 import { decodeValue, type Coding, type DecodedValue } from '../../../domain/znodes/values/decode';
 import type { DecodeRule } from '../../../domain/znodes/values/rules';
 import { zlibCodecs } from '../../../services/znodes/subtree/zlibCodecs';
+import type { PickItem } from '../../shared/prompts/prompter';
+import { formatExcerpt } from '../../shared/znodes/valueText';
 
 /** A znode's data as the editor shows it, and how it was decoded. */
 export interface EditorContent extends Pick<DecodedValue, 'language' | 'problem'> {
@@ -50,4 +52,20 @@ export function renderData(
   const bytes = whole.length > limit ? truncateUtf8(whole, limit) : whole;
   const partial = bytes.length < totalBytes ? ({ readOnly: 'partial' } as const) : {};
   return { ...decoded, ...partial, bytes, form: 'text', shownBytes: bytes.length, totalBytes };
+}
+
+/** Candidate charsets for text that isn't UTF-8, most common first. */
+const CHARSETS = [
+  ...['gb18030', 'shift_jis', 'euc-kr', 'big5'],
+  ...['windows-1252', 'windows-1251', 'utf-16le', 'utf-16be'],
+];
+
+/** Lists the charsets that can decode a value, each with an excerpt of the result. */
+export function listEncodings(path: string, data: Uint8Array): PickItem<string>[] {
+  return CHARSETS.flatMap((charset) => {
+    const rules = [{ pattern: '**', charset }];
+    const { form, problem, bytes } = decodeValue(path, data, rules, zlibCodecs);
+    if (form !== 'text' || problem) return [];
+    return [{ label: charset, description: formatExcerpt(bytes), value: charset }];
+  });
 }

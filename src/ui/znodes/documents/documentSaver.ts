@@ -4,12 +4,11 @@ import { within } from '../../../base/async';
 import { DisposableOwner } from '../../../base/disposable';
 import type { Logger } from '../../../base/logger';
 import { SCHEME } from '../../shared/host/contributions';
+import { findDocument, onDidCloseZnodeDocument } from '../../shared/host/editors';
 import type { BaseVersions } from './baseVersions';
-import { findDocument, onDidCloseZnodeDocument } from './documents';
 import { getMergedVersion } from './merge';
-import { RecentTexts, type OnSave } from './recentTexts';
 import type { CurrentValue, SessionPath, SaveContext } from './save';
-import type { SaveActions } from './saveActions';
+import { RecentTexts, type OnSave, type SaveActions } from './saveActions';
 
 const LINE_FEED = 10;
 const BYTE_ORDER_MARK = '\ufeff';

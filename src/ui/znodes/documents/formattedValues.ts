@@ -1,7 +1,7 @@
-import { compactJson, formatJson, isOneLineJson } from '../../../domain/znodes/values/formatJson';
+import { compactJson, formatJson, isOneLineJson } from '../../../domain/znodes/values/prettyPrint';
 import type { DecodeRule } from '../../../domain/znodes/values/rules';
 import type { Memento } from '../../shared/host/memento';
-import { toReadableValue } from '../../shared/znodes/readableValue';
+import { toReadableValue } from '../../shared/znodes/valueText';
 import type { EditorContent } from './content';
 
 const KEY = 'formattedValues';

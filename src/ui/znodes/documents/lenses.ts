@@ -1,22 +1,25 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { Coalescer, Throttle, within } from '../../../base/async';
-import { DisposableOwner, toDisposable } from '../../../base/disposable';
+import { Coalescer, every, Throttle, within } from '../../../base/async';
+import { DisposableOwner } from '../../../base/disposable';
 import { bytes } from '../../../domain/common/numbers';
 import type { ZPath } from '../../../domain/znodes/path';
 import { ZkError } from '../../../zk/api/errors';
 import type { Session, Sessions } from '../../../zk/sessions';
 import { Commands, PREFIX, Settings } from '../../shared/host/contributions';
+import { findDocument, hasHexEditor } from '../../shared/host/editors';
 import type { Services } from '../../shared/services';
 import { plainText } from '../../shared/text/plainText';
 import { parseZnodeUri, znodeUri } from '../../shared/znodes/uri';
 import type { EditorContent } from './content';
-import { findDocument } from './documents';
-import { describeBinary, describeCoding, describeReadOnly } from './lensText';
+import {
+  buildStatLine,
+  describeBinary,
+  describeCoding,
+  describeReadOnly,
+  type ZnodeMetadata,
+} from './lensText';
 import type { ZnodeFileSystem } from './provider';
-import { buildStatLine, type ZnodeMetadata } from './statLine';
-
-const HEX_EDITOR = 'ms-vscode.hexeditor';
 
 /** The CodeLenses above a value: its stat line, and how it was decoded, formatted or truncated. */
 export class ValueLenses extends DisposableOwner {
@@ -40,11 +43,10 @@ export class ValueLenses extends DisposableOwner {
     const statLine = await this.stat.provide(document.uri);
     const shown = this.files.getContent(document.uri);
     const top = new vscode.Range(0, 0, 0, 0);
-    const hasHexEditor = vscode.extensions.getExtension(HEX_EDITOR) !== undefined;
     return [
       ...statLine,
       ...this.connectLenses(document),
-      ...(shown ? buildLenses(shown, document, hasHexEditor) : []),
+      ...(shown ? buildLenses(shown, document) : []),
       ...this.accessLenses(document.uri.authority),
     ].map((command) => new vscode.CodeLens(top, { command: '', ...command }));
   }
@@ -80,11 +82,7 @@ export class ValueLenses extends DisposableOwner {
 
 type Lens = Pick<vscode.Command, 'title' | 'arguments'> & { readonly command?: string };
 
-function buildLenses(
-  shown: EditorContent,
-  { uri, languageId }: vscode.TextDocument,
-  hasHexEditor: boolean,
-): Lens[] {
+function buildLenses(shown: EditorContent, { uri, languageId }: vscode.TextDocument): Lens[] {
   const lenses: Lens[] = [];
   const coding = describeCoding(shown, languageId);
   if (coding !== undefined) lenses.push({ title: coding });
@@ -101,7 +99,7 @@ function buildLenses(
       const command = Commands.znodeChooseEncoding;
       lenses.push({ title: l10n.t('Choose Encoding…'), command, arguments: [uri] });
     }
-    if (hasHexEditor) {
+    if (hasHexEditor()) {
       const title = l10n.t('Open in Hex Editor');
       lenses.push({ title, command: Commands.znodeOpenInHexEditor, arguments: [uri] });
     }
@@ -180,8 +178,7 @@ class StatLenses extends DisposableOwner {
     this.store.add(sessions.onDidWrite(invalidateAll));
     // ZooKeeper has no watch for ACL changes, so read again whenever the user switches editors.
     this.store.add(vscode.window.onDidChangeActiveTextEditor(invalidateAll));
-    const timer = setInterval(() => (this.cache.size > 0 ? redraw() : retry.schedule()), REDRAW_MS);
-    this.store.add(toDisposable(() => clearInterval(timer)));
+    this.store.add(every(REDRAW_MS, () => (this.cache.size > 0 ? redraw() : retry.schedule())));
   }
 
   /** Returns no parts if the znode doesn't exist or its stat can't be read. */

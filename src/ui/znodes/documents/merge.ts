@@ -3,8 +3,7 @@ import * as vscode from 'vscode';
 import { shortName } from '../../../domain/znodes/displayName';
 import { baseName } from '../../../domain/znodes/path';
 import { plainText } from '../../shared/text/plainText';
-import { parseSnapshotUri, snapshotUri } from '../../shared/znodes/snapshotUri';
-import { znodeUri } from '../../shared/znodes/uri';
+import { parseSnapshotUri, snapshotUri, znodeUri } from '../../shared/znodes/uri';
 import type { ZnodeLocation } from '../../shared/znodes/znodeLocation';
 import type { BaseVersion } from './baseVersions';
 

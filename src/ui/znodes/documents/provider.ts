@@ -6,30 +6,24 @@ import type { AclEntry } from '../../../domain/znodes/acl';
 import { isWithin, SYSTEM, type ZPath } from '../../../domain/znodes/path';
 import type { ZnodeStat } from '../../../domain/znodes/stat';
 import { encodeValue } from '../../../domain/znodes/values/encode';
+import type { ValueHistory } from '../../../domain/znodes/values/history';
 import { zlibCodecs } from '../../../services/znodes/subtree/zlibCodecs';
 import { chrootOf } from '../../../zk/api/connectString';
 import { ZkError } from '../../../zk/api/errors';
 import { describeError, describeWriteError } from '../../../zk/api/errorText';
 import type { Session, SessionChanges, Sessions } from '../../../zk/sessions';
 import { SCHEME } from '../../shared/host/contributions';
+import { findDocument, onDidCloseZnodeDocument } from '../../shared/host/editors';
 import { decodeRules } from '../../shared/host/settings';
 import { DocumentWatches } from '../../shared/znodes/documentWatches';
 import { ErrorPlaceholders } from '../../shared/znodes/errorPlaceholders';
-import { PREVIEW_BYTES } from '../../shared/znodes/preview';
 import { parseZnodeUri, znodeUri } from '../../shared/znodes/uri';
+import { PREVIEW_BYTES } from '../../shared/znodes/valueText';
 import { baseOf, type BaseVersions } from './baseVersions';
 import { type EditorContent, mayBeProtobuf, renderData } from './content';
-import { findDocument, onDidCloseZnodeDocument } from './documents';
-import type { DocumentSaver } from './documentSaver';
+import type { DocumentSaver, Encode } from './documentSaver';
 import { type FormattedValues, toOneLine } from './formattedValues';
 import type { SessionPath } from './save';
-
-/** A znode value that was read for a document. */
-export interface ReadValue {
-  readonly uri: vscode.Uri;
-  readonly data: Uint8Array;
-  readonly stat: ZnodeStat;
-}
 
 /**
  * The mtime reported for documents with unsaved changes, which disables VS Code's own conflict
@@ -68,18 +62,14 @@ interface OpenZnode {
  * text is based on with the server's, and then through the change pipeline.
  */
 export class ZnodeFileSystem extends DisposableOwner implements vscode.FileSystemProvider {
-  private readonly changed = new vscode.EventEmitter<vscode.FileChangeEvent[]>();
-  private readonly shownEmitter = new vscode.EventEmitter<vscode.Uri>();
+  private readonly changed = this.store.add(new vscode.EventEmitter<vscode.FileChangeEvent[]>());
+  private readonly shownEmitter = this.store.add(new vscode.EventEmitter<vscode.Uri>());
   private readonly known = new Map<string, OpenZnode>();
   private readonly reloads = this.store.add(new Throttle(RELOAD_INTERVAL_MS));
   private readonly placeholders: ErrorPlaceholders;
   private readonly watches: DocumentWatches;
 
-  private readonly reads = new vscode.EventEmitter<ReadValue>();
-
   readonly onDidChangeFile = this.changed.event;
-  /** Fires with each value that was read for a document. */
-  readonly onDidRead = this.reads.event;
   /** Fires when a znode's data is rendered, possibly with a different range or format. */
   readonly onDidShow = this.shownEmitter.event;
 
@@ -88,6 +78,7 @@ export class ZnodeFileSystem extends DisposableOwner implements vscode.FileSyste
     private readonly bases: BaseVersions,
     private readonly formatted: FormattedValues,
     private readonly saver: DocumentSaver,
+    private readonly history: ValueHistory,
     private readonly nameOf: (connectionId: string) => string,
   ) {
     super();
@@ -97,9 +88,6 @@ export class ZnodeFileSystem extends DisposableOwner implements vscode.FileSyste
       if (readAt !== undefined && readAt !== stat?.mzxid) this.reload(uri);
     };
     this.watches = this.store.add(new DocumentWatches(sessions, changed, watching));
-    this.store.add(this.changed);
-    this.store.add(this.shownEmitter);
-    this.store.add(this.reads);
     this.store.add(onDidCloseZnodeDocument((uri) => this.known.delete(uri.toString())));
     this.store.add(sessions.onDidChangeZnodes((burst) => this.onChanges(burst)));
     this.placeholders = this.store.add(new ErrorPlaceholders(SCHEME, sessions, changed));
@@ -175,40 +163,27 @@ export class ZnodeFileSystem extends DisposableOwner implements vscode.FileSyste
   async writeFile(uri: vscode.Uri, content: Uint8Array): Promise<void> {
     const save = this.saver.begin(uri);
     const address = this.resolve(uri, 'write');
-    const { path } = address;
+    const { session, path } = address;
     const { shown } = this.getState(uri);
     if (shown?.readOnly !== undefined) throw vscode.FileSystemError.NoPermissions(uri);
-    await this.withFileErrors(
-      uri,
-      address,
-      () =>
-        this.saver.write(save, address, content, (text, original) => {
-          const { coding, jsonLayout } = shown ?? this.show(uri, path, original);
-          const stored =
-            jsonLayout === 'formatted' ? toOneLine(path, text, original, decodeRules()) : text;
-          const encoded = encodeValue(coding, original, stored, zlibCodecs);
-          if (encoded instanceof Uint8Array) return encoded;
-          throw vscode.FileSystemError.Unavailable(encoded);
-        }),
-      'write',
-    );
+    const encode: Encode = (text, original) => {
+      const { coding, jsonLayout } = shown ?? this.show(uri, path, original);
+      const stored =
+        jsonLayout === 'formatted' ? toOneLine(path, text, original, decodeRules()) : text;
+      const encoded = encodeValue(coding, original, stored, zlibCodecs);
+      if (encoded instanceof Uint8Array) return encoded;
+      throw vscode.FileSystemError.Unavailable(encoded);
+    };
+    await this.saver.write(save, address, content, encode).catch(rethrow(uri, session, 'write'));
   }
 
   readDirectory(uri: vscode.Uri): never {
     throw vscode.FileSystemError.FileNotADirectory(uri);
   }
 
-  createDirectory(uri: vscode.Uri): never {
-    throw unsupportedOperation(uri);
-  }
-
-  delete(uri: vscode.Uri): never {
-    throw unsupportedOperation(uri);
-  }
-
-  rename(uri: vscode.Uri): never {
-    throw unsupportedOperation(uri);
-  }
+  readonly createDirectory = refuseOperation;
+  readonly delete = refuseOperation;
+  readonly rename = refuseOperation;
 
   private getState(uri: vscode.Uri): OpenZnode {
     const key = uri.toString();
@@ -225,14 +200,15 @@ export class ZnodeFileSystem extends DisposableOwner implements vscode.FileSyste
     const unseen = { type: File, ctime: UNSAVED_MTIME, mtime: UNSAVED_MTIME, size: 0 };
     if (isSaving && !this.find(uri)) return unseen;
     const address = this.resolve(uri);
-    const stat = await this.withFileErrors(uri, address, ({ client }, path) => client.exists(path));
+    const { session, path } = address;
+    const stat = await session.client.exists(path).catch(rethrow(uri, session));
     if (!stat && isSaving) return unseen;
     if (!stat) throw vscode.FileSystemError.FileNotFound(uri);
     this.trackAcl(uri, address, stat);
     // A document being saved was editable. If another client has since written a read-only value,
     // the save prompts.
     const isEditable = isSaving
-      ? address.session.writer.refusal === undefined
+      ? session.writer.refusal === undefined
       : await this.isEditable(uri, address, stat);
     // The extension host may not have seen the latest keystrokes yet, so `isDirty` can lag.
     const isUnsaved = isSaving || (findDocument(uri)?.isDirty ?? false);
@@ -278,10 +254,9 @@ export class ZnodeFileSystem extends DisposableOwner implements vscode.FileSyste
 
   private async readText(uri: vscode.Uri): Promise<Uint8Array> {
     const address = this.resolve(uri);
-    const { data, stat } = await this.withFileErrors(uri, address, ({ client }, path) =>
-      client.getData(path),
-    );
-    this.reads.fire({ uri, data, stat });
+    const { session, path } = address;
+    const { data, stat } = await session.client.getData(path).catch(rethrow(uri, session));
+    this.history.add(uri.toString(), { data, ...stat });
     const shown = await this.decode(uri, address, data);
     const known = this.getState(uri);
     known.readAt = stat.mzxid;
@@ -321,32 +296,16 @@ export class ZnodeFileSystem extends DisposableOwner implements vscode.FileSyste
     address: SessionPath,
     stat: ZnodeStat,
   ): Promise<boolean> {
-    if (address.session.writer.refusal !== undefined) return false;
+    const { session, path } = address;
+    if (session.writer.refusal !== undefined) return false;
     // A malformed quota znode crashes every server, even after a restart.
-    if (isWithin(address.path, SYSTEM)) return false;
+    if (isWithin(path, SYSTEM)) return false;
     const known = this.getState(uri);
     if (known.editable?.mzxid === stat.mzxid) return known.editable.isEditable;
-    const found = await this.withFileErrors(uri, address, ({ client }, path) =>
-      client.getData(path),
-    );
+    const found = await session.client.getData(path).catch(rethrow(uri, session));
     const isEditable = (await this.decode(uri, address, found.data)).readOnly === undefined;
     known.editable = { mzxid: found.stat.mzxid, isEditable };
     return isEditable;
-  }
-
-  private async withFileErrors<T>(
-    uri: vscode.Uri,
-    { session, path }: SessionPath,
-    request: (session: Session, path: ZPath) => Promise<T>,
-    intent: Intent = 'read',
-  ): Promise<T> {
-    try {
-      return await request(session, path);
-    } catch (error) {
-      throw error instanceof vscode.FileSystemError
-        ? error
-        : toFileError(error, uri, session, intent);
-    }
   }
 
   private find(uri: vscode.Uri): SessionPath | undefined {
@@ -360,7 +319,13 @@ export class ZnodeFileSystem extends DisposableOwner implements vscode.FileSyste
     if (address) return address;
     const znode = parseZnodeUri(uri);
     if (!znode) throw vscode.FileSystemError.FileNotFound(uri);
-    throw notConnected(this.nameOf(znode.connectionId), intent);
+    // Restored tabs start with this error, because we never auto-connect.
+    const name = this.nameOf(znode.connectionId);
+    throw vscode.FileSystemError.Unavailable(
+      intent === 'read'
+        ? l10n.t('Connect to {0} to see this znode.', name)
+        : l10n.t('Connect to “{0}”, then save again.', name),
+    );
   }
 
   private onChanges({ connectionId, changes }: SessionChanges): void {
@@ -379,36 +344,22 @@ export class ZnodeFileSystem extends DisposableOwner implements vscode.FileSyste
 /** The kind of access that failed. */
 type Intent = 'read' | 'write';
 
-/** The error for file operations that are only supported in the Connections view. */
-function unsupportedOperation(uri: vscode.Uri): vscode.FileSystemError {
-  return vscode.FileSystemError.NoPermissions(
+/** Fails the file operations that are only supported in the Connections view. */
+function refuseOperation(uri: vscode.Uri): never {
+  throw vscode.FileSystemError.NoPermissions(
     l10n.t('{0}: create, move and delete znodes in the Connections view.', uri.path),
   );
 }
 
-/**
- * The error for a closed connection. Restored tabs start with it, because we never auto-connect.
- */
-function notConnected(name: string, intent: Intent): vscode.FileSystemError {
-  return vscode.FileSystemError.Unavailable(
-    intent === 'read'
-      ? l10n.t('Connect to {0} to see this znode.', name)
-      : l10n.t('Connect to “{0}”, then save again.', name),
-  );
-}
-
-/** Converts a failed request's error to a `FileSystemError`. */
-function toFileError(
-  error: unknown,
-  uri: vscode.Uri,
-  session: Session,
-  intent: Intent,
-): vscode.FileSystemError {
-  if (ZkError.is(error, 'NoNode')) return vscode.FileSystemError.FileNotFound(uri);
-  const describe = intent === 'read' ? describeError : describeWriteError;
-  const reason = describe(error, session.identity);
-  const message = l10n.t('{0}: {1}', uri.path, reason);
-  return ZkError.is(error, 'NoAuth')
-    ? Object.assign(vscode.FileSystemError.NoPermissions(message), { connectionId: session.id })
-    : vscode.FileSystemError.Unavailable(message);
+/** Returns a handler that rethrows a failed request's error as a `FileSystemError`. */
+function rethrow(uri: vscode.Uri, session: Session, intent: Intent = 'read') {
+  return (error: unknown): never => {
+    if (error instanceof vscode.FileSystemError) throw error;
+    if (ZkError.is(error, 'NoNode')) throw vscode.FileSystemError.FileNotFound(uri);
+    const describe = intent === 'read' ? describeError : describeWriteError;
+    const message = l10n.t('{0}: {1}', uri.path, describe(error, session.identity));
+    throw ZkError.is(error, 'NoAuth')
+      ? Object.assign(vscode.FileSystemError.NoPermissions(message), { connectionId: session.id })
+      : vscode.FileSystemError.Unavailable(message);
+  };
 }

@@ -3,30 +3,35 @@ import * as vscode from 'vscode';
 import { type Disposable, DisposableOwner, DisposableStore } from '../../../base/disposable';
 import { lazy } from '../../../base/lazy';
 import { UserError } from '../../../base/userError';
-import { displayName } from '../../../domain/znodes/displayName';
+import { displayName, shortName } from '../../../domain/znodes/displayName';
 import { guessLanguage } from '../../../domain/znodes/language';
 import { baseName, isWithin, type ZPath } from '../../../domain/znodes/path';
 import { rebasePath } from '../../../services/znodes/subtree/copyPaths';
 import { describeWriteError } from '../../../zk/api/errorText';
-import { registerCommands } from '../../shared/host/commands';
+import { askToSignIn, registerCommands, setContext } from '../../shared/host/commands';
 import { Commands, ContextKeys, SCHEME } from '../../shared/host/contributions';
+import {
+  findDocument,
+  getOpenUris,
+  isInTab,
+  onDidCloseZnodeDocument,
+  setDocumentLanguage,
+} from '../../shared/host/editors';
 import {
   addDecodeRule,
   decodeRuleProblems,
   decodeRules,
   onDidChangeDecodeRules,
 } from '../../shared/host/settings';
-import { askToSignIn } from '../../shared/host/signIn';
 import type { Services } from '../../shared/services';
+import { plainText } from '../../shared/text/plainText';
 import { getConnectionColor } from '../../shared/znodes/connectionColor';
-import { getOpenUris } from '../../shared/znodes/openUris';
 import { formatTargetName } from '../../shared/znodes/target';
-import { parseZnodeUri, znodeUri } from '../../shared/znodes/uri';
+import { parseZnodeUri, snapshotUri, znodeUri } from '../../shared/znodes/uri';
+import type { ZnodeLocation } from '../../shared/znodes/znodeLocation';
 import { BaseVersions } from './baseVersions';
-import { renderData } from './content';
-import { findDocument, onDidCloseZnodeDocument } from './documents';
+import { listEncodings, renderData } from './content';
 import { DocumentSaver, type SaverContext } from './documentSaver';
-import { listEncodings } from './encodings';
 import { FormattedValues } from './formattedValues';
 import { openMerge } from './merge';
 import { ProductionSaves } from './productionSaves';
@@ -64,7 +69,9 @@ export function registerDocuments(services: Services): Disposable {
   };
   const context = { ...services, nameOf, agrees, signIn, lastAcl, merge };
   const writing = store.add(new DocumentSaver(bases, actions, context, log));
-  const files = store.add(new ZnodeFileSystem(sessions, bases, formatted, writing, nameOf));
+  const files = store.add(
+    new ZnodeFileSystem(sessions, bases, formatted, writing, valueHistory, nameOf),
+  );
   store.add(
     connections.onDidChange(() => {
       for (const { id } of sessions.all()) files.recheck(id);
@@ -76,12 +83,9 @@ export function registerDocuments(services: Services): Disposable {
   logInvalidRules();
   store.add(onDidChangeDecodeRules(logInvalidRules));
   store.add(onDidChangeDecodeRules(() => files.reloadAll()));
-  store.add(
-    files.onDidRead(({ uri, data, stat }) => valueHistory.add(uri.toString(), { data, ...stat })),
-  );
   const updateSaveChoices = (): void => {
     const hasChoices = actions.hasChoices || production.hasChoices;
-    void vscode.commands.executeCommand('setContext', ContextKeys.hasSaveChoices, hasChoices);
+    void setContext(ContextKeys.hasSaveChoices, hasChoices);
   };
   updateSaveChoices();
   store.add(
@@ -97,12 +101,7 @@ export function registerDocuments(services: Services): Disposable {
     formatted.set(to.toString(), formatted.has(from.toString()));
   };
   store.add(moves.add((...move) => followMove(...move, bases, prepareMove)));
-  store.add(
-    vscode.workspace.registerFileSystemProvider(SCHEME, files, {
-      isCaseSensitive: true,
-      isReadonly: false,
-    }),
-  );
+  store.add(vscode.workspace.registerFileSystemProvider(SCHEME, files, { isCaseSensitive: true }));
   const lensesChanged = store.add(new vscode.EventEmitter<void>());
   const lenses = store.add(
     lazy(async () => {
@@ -130,7 +129,7 @@ export function registerDocuments(services: Services): Disposable {
       const znode = await services.selection.resolveOne([target ?? activeUri()]);
       const uri = znodeUri(znode.connectionId, znode.path);
       const layout = files.getContent(uri)?.jsonLayout;
-      if (!layout) return (await import('./formattedView')).openFormattedView(znode);
+      if (!layout) return openFormattedView(znode);
       if (findDocument(uri)?.isDirty)
         throw new UserError(l10n.t('Save or revert your own changes first.'));
       formatted.set(uri.toString(), layout === 'oneLine');
@@ -206,9 +205,8 @@ class ProductionDecorations extends DisposableOwner implements vscode.FileDecora
 
   provideFileDecoration(uri: vscode.Uri): vscode.FileDecoration | undefined {
     const target = uri.scheme === SCHEME ? this.connections.find(uri.authority) : undefined;
-    const key = uri.toString();
     const color = target && getConnectionColor(target);
-    if (!color || !getOpenUris().some((openUri) => openUri.toString() === key)) return undefined;
+    if (!color || !isInTab(uri)) return undefined;
     return new vscode.FileDecoration(undefined, formatTargetName(target), color);
   }
 }
@@ -231,28 +229,23 @@ function assignLanguages(files: ZnodeFileSystem): Disposable {
     if (shown?.form === 'text' && shown.shownBytes < shown.totalBytes) {
       if (suspended.has(document)) return;
       suspended.set(document, document.languageId);
-      return setLanguage(document, PLAIN_TEXT);
+      return setDocumentLanguage(document, PLAIN_TEXT);
     }
     const language = suspended.get(document) ?? document.languageId;
     suspended.delete(document);
-    if (assigned.has(document)) return setLanguage(document, language);
+    if (assigned.has(document)) return setDocumentLanguage(document, language);
     assigned.add(document);
     if (shown?.form === 'hex') return;
     const guess = (): string => guessLanguage(baseName(znode.path), document.getText());
-    return setLanguage(document, shown?.language ?? (language === PLAIN_TEXT ? guess() : language));
+    return setDocumentLanguage(
+      document,
+      shown?.language ?? (language === PLAIN_TEXT ? guess() : language),
+    );
   };
   const store = new DisposableStore();
   store.add(vscode.workspace.onDidOpenTextDocument((document) => void assign(document)));
   store.add(vscode.workspace.onDidChangeTextDocument(({ document }) => void assign(document)));
   return store;
-}
-
-/** The settings may name a language that isn't installed; the document then keeps its own. */
-async function setLanguage(document: vscode.TextDocument, language: string): Promise<void> {
-  if (document.languageId === language) return;
-  await vscode.languages
-    .setTextDocumentLanguage(document, language)
-    .then(undefined, () => undefined);
 }
 
 /**
@@ -309,4 +302,12 @@ async function moveText(
   if (findDocument(uri)?.getText() !== text) return;
   await vscode.window.showTextDocument(from, options);
   await vscode.commands.executeCommand('workbench.action.revertAndCloseActiveEditor');
+}
+
+/** Opens a read-only, pretty-printed view of XML or multiline JSON. */
+async function openFormattedView(znode: ZnodeLocation): Promise<void> {
+  const uri = snapshotUri(znode, 'formatted');
+  await vscode.workspace.fs.readFile(uri); // fail early, since the editor wouldn't show the reason
+  const title = l10n.t('{0} (formatted)', shortName(baseName(znode.path)));
+  await vscode.commands.executeCommand('vscode.open', uri, { preview: false }, plainText(title));
 }

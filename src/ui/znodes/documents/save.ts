@@ -9,8 +9,7 @@ import { planOverwrite } from '../../../services/znodes/changes/plans/updatePlan
 import { ZkError } from '../../../zk/api/errors';
 import type { Session } from '../../../zk/sessions';
 import { Canceled } from '../../shared/prompts/prompter';
-import type { ChangeServices } from '../../shared/znodes/runChange';
-import { SingleWrite } from '../../shared/znodes/singleWrite';
+import { SingleWrite, type ChangeServices } from '../../shared/znodes/runChange';
 import { baseOf, type BaseVersion } from './baseVersions';
 
 /** The znode's current data and stat on the server. */

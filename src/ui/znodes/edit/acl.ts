@@ -1,9 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../../base/userError';
 import { formatCount } from '../../../domain/common/numbers';
-import { type AclEntry, PERMISSIONS } from '../../../domain/znodes/acl';
+import { PERMISSIONS, type AclEntry } from '../../../domain/znodes/acl';
 import { diffAcls } from '../../../domain/znodes/aclEdit';
-import { formatAcl } from '../../../domain/znodes/aclText';
+import {
+  describeGrantee,
+  describePermissions,
+  formatAcl,
+  formatAclEntry,
+  listPermissions,
+  sameAcl,
+  validateAclEntry,
+} from '../../../domain/znodes/aclText';
 import { displayName } from '../../../domain/znodes/displayName';
 import type { ZnodeStat } from '../../../domain/znodes/stat';
 import {
@@ -11,16 +19,18 @@ import {
   describeRefusals,
   describeShortfall,
 } from '../../../services/znodes/changes/changeText';
+import { isAuthenticated } from '../../../services/znodes/changes/lockout';
 import { type AclScan, scanAcls } from '../../../services/znodes/changes/plans/aclTree';
 import { planAclChange } from '../../../services/znodes/changes/plans/updatePlan';
+import { digestId } from '../../../zk/api/digestId';
 import { ZkError } from '../../../zk/api/errors';
 import { describeWriteError } from '../../../zk/api/errorText';
-import { type Identity, isMasked, permits, readIdentities } from '../../../zk/api/permission';
-import { ChangeFlow, type ChangeServices } from '../../shared/znodes/runChange';
-import { SingleWrite } from '../../shared/znodes/singleWrite';
+import { isMasked, permits, readIdentities, type Identity } from '../../../zk/api/permission';
+import { pickAtLeastOne } from '../../shared/prompts/pickAtLeastOne';
+import { unlessBack, type PickItem, type Prompter } from '../../shared/prompts/prompter';
+import { ChangeFlow, SingleWrite, type ChangeServices } from '../../shared/znodes/runChange';
 import { withProductionLabel } from '../../shared/znodes/target';
 import type { ZnodeContext } from '../../shared/znodes/znodeSelection';
-import { editEntries } from './aclEdit';
 import { explainRefusal } from './noAuth';
 
 /** A pending replacement of a znode's ACL. */
@@ -39,11 +49,7 @@ export async function showAcl(selected: ZnodeContext, services: ChangeServices):
   const { session, target, path } = selected;
   const ui = withProductionLabel(target, services.ui);
   const title = l10n.t('ACL of {0}', displayName(path));
-  const info = {
-    title,
-    message: l10n.t('Reading the ACL'),
-    detail: l10n.t('Press Escape to stop.'),
-  };
+  const info = { title, message: l10n.t('Reading the ACL') };
   const [{ acl: before, stat }, who] = await ui
     .progress(info, (signal) =>
       Promise.all([
@@ -53,7 +59,7 @@ export async function showAcl(selected: ZnodeContext, services: ChangeServices):
     )
     .catch((error: unknown) => explain(error, selected, PERMISSIONS.read));
   const readOnlyReason = explainReadOnly(selected, before, who);
-  const decision = await editEntries({ ui, title, before, readOnlyReason: readOnlyReason, who });
+  const decision = await editEntries({ ui, title, before, readOnlyReason, who });
   if (decision.kind === 'closed') return;
   const change: AclChange = { selected, before, stat, acl: decision.acl, who };
   if (decision.kind === 'save')
@@ -205,4 +211,193 @@ function previewLines({ acl, keepsOtherEntries }: AclChange, scan: AclScan): str
     );
   }
   return lines;
+}
+
+interface AclEditing {
+  readonly ui: Prompter;
+  readonly title: string;
+  /** The current ACL on the server. */
+  readonly before: readonly AclEntry[];
+  /** Why the ACL can't be edited; undefined if it can. */
+  readonly readOnlyReason: string | undefined;
+  readonly who: readonly Identity[] | undefined;
+}
+
+/** `editBelow` repeats the edits in the subtree, and `replaceBelow` gives it the whole list. */
+type Saving = 'save' | 'editBelow' | 'replaceBelow';
+
+type AclDecision =
+  | { readonly kind: Saving; readonly acl: readonly AclEntry[] }
+  | { readonly kind: 'closed' };
+
+type Choice = AclEntry | 'add' | Saving | 'fixed';
+
+/**
+ * Shows the ACL entries in a quick pick and lets the user edit them, until they save or close it.
+ */
+async function editEntries(editing: AclEditing): Promise<AclDecision> {
+  const { ui, title, before, readOnlyReason } = editing;
+  let acl: readonly AclEntry[] = before;
+  for (;;) {
+    const choice = await ui.pick<Choice>({
+      title,
+      placeholder:
+        readOnlyReason === undefined
+          ? l10n.t('Choose an entry to change or remove')
+          : l10n.t('This ACL is read-only'),
+      items: [...acl.map((entry) => entryItem(entry)), ...actionItems(editing, acl)],
+    });
+    if (choice === 'save' || choice === 'editBelow' || choice === 'replaceBelow') {
+      return { kind: choice, acl };
+    }
+    if (choice === 'fixed') return { kind: 'closed' };
+    if (readOnlyReason !== undefined) continue;
+    const edited = choice === 'add' ? addEntry(editing, acl) : changeEntry(editing, acl, choice);
+    acl = (await unlessBack(edited)) ?? acl;
+  }
+}
+
+function entryItem(entry: AclEntry): PickItem<Choice> {
+  return {
+    label: describeGrantee(entry),
+    description: describePermissions(entry.permissions),
+    detail: displayName(formatAclEntry(entry)),
+    icon: entry.scheme === 'world' ? 'globe' : 'person',
+    value: entry,
+  };
+}
+
+function actionItems(editing: AclEditing, acl: readonly AclEntry[]): PickItem<Choice>[] {
+  const { before, readOnlyReason } = editing;
+  if (readOnlyReason !== undefined)
+    return [{ label: readOnlyReason, icon: 'lock', value: 'fixed' }];
+  const add: PickItem<Choice> = { label: l10n.t('Add an entry…'), icon: 'add', value: 'add' };
+  const editBelow: PickItem<Choice> = {
+    label: l10n.t('Save, and make the same edits below…'),
+    detail: l10n.t('Each znode keeps its other entries.'),
+    icon: 'list-tree',
+    value: 'editBelow',
+  };
+  const replaceBelow: PickItem<Choice> = {
+    label: l10n.t('Replace every ACL in the subtree with this list…'),
+    icon: 'replace-all',
+    value: 'replaceBelow',
+  };
+  if (acl.length === 0) return [add];
+  if (sameAcl(acl, before)) return [add, replaceBelow];
+  return [add, { label: l10n.t('Save'), icon: 'save', value: 'save' }, editBelow, replaceBelow];
+}
+
+async function changeEntry(
+  editing: AclEditing,
+  acl: readonly AclEntry[],
+  entry: AclEntry,
+): Promise<readonly AclEntry[]> {
+  const { ui } = editing;
+  const choice = await ui.pick<'permissions' | 'remove'>({
+    ...step(editing, 2),
+    placeholder: l10n.t('{0}: {1}', describeGrantee(entry), describePermissions(entry.permissions)),
+    items: [
+      { label: l10n.t('Change the permissions…'), icon: 'edit', value: 'permissions' },
+      { label: l10n.t('Remove the entry'), icon: 'trash', value: 'remove' },
+    ],
+  });
+  if (choice === 'remove') return acl.filter((other) => other !== entry);
+  const permissions = await askPermissions(editing, entry, 3);
+  return acl.map((other) => (other === entry ? { ...entry, permissions } : other));
+}
+
+type Kind = 'world' | 'auth' | 'password' | 'hash' | 'ip' | 'sasl' | 'x509';
+
+async function addEntry(
+  editing: AclEditing,
+  acl: readonly AclEntry[],
+): Promise<readonly AclEntry[]> {
+  const { ui, who } = editing;
+  const kinds: PickItem<Kind>[] = [
+    { label: l10n.t('Anyone'), detail: 'world:anyone', value: 'world' },
+    { label: l10n.t('The current user'), detail: 'auth', value: 'auth' },
+    { label: l10n.t('A user with a password…'), detail: 'digest', value: 'password' },
+    { label: l10n.t('A user with a password hash…'), detail: 'digest', value: 'hash' },
+    { label: l10n.t('An address or a network…'), detail: 'ip', value: 'ip' },
+    { label: l10n.t('A SASL user…'), detail: 'sasl', value: 'sasl' },
+    { label: l10n.t('A client certificate…'), detail: 'x509', value: 'x509' },
+  ];
+  const isAnonymous = who !== undefined && !isAuthenticated(who);
+  const kind = await ui.pick<Kind>({
+    ...step(editing, 2),
+    placeholder: l10n.t('Choose who the entry is for'),
+    items: isAnonymous ? kinds.filter(({ value }) => value !== 'auth') : kinds,
+  });
+  const id = await askId(editing, kind);
+  const scheme = kind === 'password' || kind === 'hash' ? 'digest' : kind;
+  const duplicate = acl.find((entry) => entry.scheme === scheme && entry.id === id);
+  const entry = duplicate ?? { scheme, id, permissions: PERMISSIONS.read };
+  const permissions = await askPermissions(editing, entry, 4);
+  return [...acl.filter((other) => other !== duplicate), { ...entry, permissions }];
+}
+
+async function askId(editing: AclEditing, kind: Kind): Promise<string> {
+  const { ui } = editing;
+  const question = step(editing, 3);
+  const check = (scheme: string) => (id: string) =>
+    validateAclEntry({ scheme, id, permissions: PERMISSIONS.read });
+  switch (kind) {
+    case 'world':
+      return 'anyone';
+    case 'auth':
+      return '';
+    case 'hash':
+      return ui.input({ ...question, prompt: l10n.t('user:hash'), validate: check('digest') });
+    case 'ip':
+      return ui.input({
+        ...question,
+        prompt: l10n.t('An IP address, or a network such as 10.1.0.0/16.'),
+        validate: check('ip'),
+      });
+    case 'sasl':
+      return ui.input({ ...question, prompt: l10n.t('The SASL user.'), validate: check('sasl') });
+    case 'x509':
+      return ui.input({
+        ...question,
+        prompt: l10n.t('The subject of the certificate, such as CN=client,O=Example.'),
+        validate: check('x509'),
+      });
+    case 'password': {
+      const user = await ui.input({
+        ...question,
+        prompt: l10n.t('The username.'),
+        validate: (text) =>
+          text === '' || text.includes(':')
+            ? l10n.t('Enter a username without a colon.')
+            : undefined,
+      });
+      const password = await ui.input({
+        ...question,
+        prompt: l10n.t('Password for {0}. Only its hash is sent.', user),
+        password: true,
+        validate: (text) => (text === '' ? l10n.t('Enter the password.') : undefined),
+      });
+      return digestId(user, password);
+    }
+  }
+}
+
+async function askPermissions(editing: AclEditing, entry: AclEntry, at: number): Promise<number> {
+  const { ui } = editing;
+  const items = listPermissions();
+  const question = {
+    ...step(editing, at),
+    placeholder: l10n.t('Permissions: {0}', describeGrantee(entry)),
+    items,
+    chosen: items.map(({ value }) => value).filter((bit) => (entry.permissions & bit) !== 0),
+  };
+  const hint = l10n.t('Choose at least one permission, or remove the entry instead.');
+  const bits = await pickAtLeastOne(ui, question, hint);
+  return bits.reduce((all, bit) => all | bit, 0);
+}
+
+/** Step options for a quick pick. From step 2 on, it has a Back button. */
+function step({ title }: AclEditing, at: number) {
+  return { title, step: at, totalSteps: 4 };
 }

@@ -3,12 +3,13 @@ import { UserError } from '../../../base/userError';
 import { isProblems } from '../../../domain/common/problem';
 import { displayName, summarizePaths } from '../../../domain/znodes/displayName';
 import { baseName, childPath, parentPath, ROOT, type ZPath } from '../../../domain/znodes/path';
-import { describeRefusals } from '../../../services/znodes/changes/changeText';
+import { validateZnodeName } from '../../../domain/znodes/pathProblemText';
+import { countZnodes, describeRefusals } from '../../../services/znodes/changes/changeText';
 import { listCopyChanges } from '../../../services/znodes/changes/plans/copyChanges';
 import {
+  planCopy,
   type CopyPlan,
   type CopyRequest,
-  planCopy,
 } from '../../../services/znodes/changes/plans/copyPlan';
 import {
   type CopyEndpoints,
@@ -21,19 +22,12 @@ import { describeScan } from '../../../services/znodes/changes/plans/deletePlan'
 import { validateCopyPaths } from '../../../services/znodes/subtree/copyPaths';
 import { readPresence } from '../../../zk/api/presence';
 import type { Session, Sessions } from '../../../zk/sessions';
+import { Canceled, type Prompter } from '../../shared/prompts/prompter';
 import type { DeleteContext } from '../../shared/znodes/deleteZnodes';
 import { ChangeFlow, MAX_SMALL_CHANGE } from '../../shared/znodes/runChange';
 import { formatTargetName } from '../../shared/znodes/target';
 import type { ZnodeLocation } from '../../shared/znodes/znodeLocation';
 import type { ZnodeContext } from '../../shared/znodes/znodeSelection';
-import {
-  askAboutExisting,
-  askConnection,
-  askTarget,
-  type CopyCommand,
-  formatTitle,
-  suggestCopyName,
-} from './copyQuestions';
 
 export interface CopyContext extends DeleteContext {
   readonly sessions: Pick<Sessions, 'get' | 'all'>;
@@ -61,14 +55,10 @@ export async function copyZnodes(
   { session: from, path: source }: Pick<ZnodeContext, 'session' | 'path'>,
   context: CopyContext,
 ): Promise<void> {
-  const { sessions, connections } = context;
   checkSource(source);
-  const to =
-    command === 'copy'
-      ? await askConnection(from, source, sessions, connections, context.ui)
-      : from;
+  const to = command === 'copy' ? await askConnection(from, source, context) : from;
   const copy = { command, source, from, flow: createFlow(from, to.id, context), context };
-  await copyTo(copy, await promptForTarget(copy, await suggestTarget(copy)));
+  await copyTo(copy, await askTarget(copy, await suggestTarget(copy)));
 }
 
 /**
@@ -109,16 +99,11 @@ function checkSource(source: ZPath): void {
   if (problem) throw new UserError(problem);
 }
 
-function promptForTarget({ command, source, from, flow }: Copy, value: string): Promise<ZPath> {
-  const isSameConnection = from.id === flow.session.id;
-  return askTarget({ command, source, ui: flow.ui, isSameConnection }, value);
-}
-
 async function copyTo(copy: Copy, target: ZPath): Promise<boolean> {
   const plan = await scanAndPlan(copy, target);
   const answer = plan.existing.size === 0 ? 'skip' : await askAboutExisting(plan, copy.flow.ui);
   if (answer !== 'again') return confirmAndApply(copy, plan, answer);
-  return copyTo(copy, await promptForTarget(copy, isSibling(plan) ? baseName(target) : target));
+  return copyTo(copy, await askTarget(copy, isSibling(plan) ? baseName(target) : target));
 }
 
 function isSibling({ source, target }: CopyRequest): boolean {
@@ -221,4 +206,94 @@ function nameEndpoints(
     l10n.t('{0} on {1}', source, formatTargetName(origin)),
     l10n.t('{0} on {1}', target, formatTargetName(flow.target)),
   ];
+}
+
+export type CopyCommand = CopyRequest['kind'];
+
+/**
+ * Prompts for the target: an absolute path, or a name relative to the source's parent.
+ * @param value the initial input: a name or a path
+ */
+async function askTarget({ command, source, from, flow }: Copy, value: string): Promise<ZPath> {
+  const parent = parentPath(source) ?? ROOT;
+  const validate = (text: string): string | undefined => {
+    const [name, base] = text.startsWith('/') ? [text.slice(1), ROOT] : [text, parent];
+    return (
+      validateZnodeName(name, base) ??
+      validateCopyPaths(source, childPath(base, name), from.id === flow.session.id)
+    );
+  };
+  const text = await flow.ui.input({
+    title:
+      command === 'move'
+        ? l10n.t('Rename or Move {0}', summarizePaths([source]))
+        : formatTitle(command, source),
+    prompt: l10n.t('A new name in {0}, or a path that starts with /.', summarizePaths([parent])),
+    value,
+    validate,
+  });
+  return text.startsWith('/') ? childPath(ROOT, text.slice(1)) : childPath(parent, text);
+}
+
+/** Prompts for the target connection, unless there is no choice. */
+async function askConnection(
+  own: Session,
+  source: ZPath,
+  { sessions, connections, ui }: CopyContext,
+): Promise<Session> {
+  const writable = sessions.all().filter(({ writer }) => !writer.refusal);
+  const [first] = writable;
+  // No connection is writable. Use the source's, whose error explains how to allow writes.
+  if (!first) return own;
+  if (writable.length === 1 && first.id === own.id) return own;
+  return ui.pick({
+    title: formatTitle('copy', source),
+    placeholder: l10n.t('To which connection?'),
+    active: writable.find(({ id }) => id === own.id),
+    items: writable.map((session) => ({
+      label: formatTargetName(connections.find(session.id) ?? { name: session.id }),
+      ...(session.id === own.id && { description: l10n.t('current') }),
+      value: session,
+    })),
+  });
+}
+
+/** Asks how to handle target znodes that already exist. */
+async function askAboutExisting(
+  { target, existing, differing, scan }: CopyPlan,
+  ui: Prompter,
+): Promise<'again' | 'skip' | 'overwrite'> {
+  const isAll = differing === scan.counts.znodes;
+  const again = { label: l10n.t('Choose Another Name…'), value: 'again' as const };
+  const skip = { label: l10n.t('Skip Existing'), value: 'skip' as const };
+  const overwrite = { label: l10n.t('Overwrite'), value: 'overwrite' as const };
+  const merge = { label: l10n.t('Merge'), value: 'skip' as const };
+  const answer = await ui.decide({
+    message: l10n.t('{0} already exists.', summarizePaths([target])),
+    detail:
+      differing === 0
+        ? l10n.t('Nothing is overwritten. Missing znodes are added.')
+        : l10n.t(
+            'Existing znodes with different data: {0}; with the same data: {1}. All others are left unchanged.',
+            countZnodes(differing),
+            countZnodes(existing.size - differing),
+          ),
+    actions: [again, ...(differing === 0 ? [merge] : [overwrite, ...(isAll ? [] : [skip])])],
+  });
+  if (!answer) throw new Canceled();
+  return answer;
+}
+
+function formatTitle(command: CopyCommand, source: ZPath): string {
+  const name = summarizePaths([source]);
+  return command === 'move' ? l10n.t('Move {0}', name) : l10n.t('Copy {0}', name);
+}
+
+/** Returns the first unused name among `name-copy`, `name-copy-2` and so on. */
+function suggestCopyName(source: ZPath, siblings: readonly string[]): string {
+  const taken = new Set(siblings);
+  const name = `${baseName(source)}-copy`;
+  let [candidate, number] = [name, 2];
+  while (taken.has(candidate)) candidate = `${name}-${number++}`;
+  return candidate;
 }

@@ -1,33 +1,92 @@
 import * as l10n from '@vscode/l10n';
+import { messageOf } from '../../../base/assert';
 import { UserError } from '../../../base/userError';
 import { bytes } from '../../../domain/common/numbers';
+import { isProblems } from '../../../domain/common/problem';
 import { parseWhole, TTL } from '../../../domain/common/quantity';
-import { PERMISSIONS } from '../../../domain/znodes/acl';
+import { CREATOR_ACL, OPEN_ACL, PERMISSIONS, type AclEntry } from '../../../domain/znodes/acl';
+import { formatAcl, parseAcl } from '../../../domain/znodes/aclText';
 import { displayName } from '../../../domain/znodes/displayName';
-import { baseName, parentPath, ROOT, type ZPath } from '../../../domain/znodes/path';
+import { baseName, childPath, parentPath, ROOT, type ZPath } from '../../../domain/znodes/path';
 import { validateZnodeName } from '../../../domain/znodes/pathProblemText';
 import { isEphemeral } from '../../../domain/znodes/stat';
+import { validateTtl } from '../../../domain/znodes/ttl';
+import { isAuthenticated } from '../../../services/znodes/changes/lockout';
 import type { Review } from '../../../services/znodes/changes/pipeline';
 import { type CreateOutcome, planCreate } from '../../../services/znodes/changes/plans/createPlan';
 import type { ZnodeMode } from '../../../services/znodes/undo/journal';
+import type { CreateMode } from '../../../zk/api/client';
 import { ZkError } from '../../../zk/api/errors';
-import { describeWriteError } from '../../../zk/api/errorText';
+import { describeTooLarge, describeWriteError } from '../../../zk/api/errorText';
+import { isMasked, readAcl, readIdentities } from '../../../zk/api/permission';
 import { readPresence, statOf } from '../../../zk/api/presence';
-import { ButtonPressed, type PickItem, WentBack } from '../../shared/prompts/prompter';
-import { SingleWrite } from '../../shared/znodes/singleWrite';
-import type { ZnodeContext } from '../../shared/znodes/znodeSelection';
 import {
-  type CreateContext,
-  type Creation,
-  draftPath,
-  formatCreateTitle,
-  isEphemeralMode,
-  isSequential,
-  isTtl,
-  type NewZnodeDraft,
-} from './createDraft';
-import { aclItems, askAcl, askData, askMode, modeItems, resolveAcl } from './createQuestions';
+  ButtonPressed,
+  editDraft,
+  type PickItem,
+  type PromptHeader,
+} from '../../shared/prompts/prompter';
+import { SingleWrite, type ChangeServices } from '../../shared/znodes/runChange';
+import type { ZnodeContext } from '../../shared/znodes/znodeSelection';
 import { explainRefusal } from './noAuth';
+
+/** The sources of a new znode's data, other than typed text. */
+export interface DataSources {
+  /** Rejects with a user-facing message if the file is unreadable or exceeds `maxBytes`. */
+  readFile(path: string, maxBytes: number): Promise<Uint8Array>;
+  readClipboard(): PromiseLike<string>;
+  /** The active editor's name and text; undefined if no text editor is active. */
+  activeEditor(): { readonly name: string; readonly text: string } | undefined;
+}
+
+interface CreateContext extends ChangeServices {
+  readonly sources: DataSources;
+  /** Opens a znode in the editor and reveals it in the tree. */
+  readonly show: (connectionId: string, path: ZPath) => Promise<void>;
+}
+
+type DataChoice = 'none' | 'typed' | 'file' | 'clipboard' | 'editor';
+type AclChoice = 'open' | 'creator' | 'parent' | 'custom';
+
+/** The name and options of the znode to create. */
+interface NewZnodeDraft {
+  name: string;
+  mode: CreateMode;
+  ttl: string;
+  dataChoice: DataChoice;
+  typed: string;
+  data: Uint8Array;
+  aclChoice: AclChoice;
+  aclText: string;
+  /** Undefined for the parent's ACL. */
+  acl: readonly AclEntry[] | undefined;
+}
+
+export interface Creation extends CreateContext {
+  readonly parent: ZnodeContext;
+  readonly draft: NewZnodeDraft;
+  readonly flow: SingleWrite;
+}
+
+function formatCreateTitle({ parent }: Pick<Creation, 'parent'>): string {
+  return l10n.t('New Znode in {0}', displayName(parent.path));
+}
+
+function draftPath({ parent, draft }: Pick<Creation, 'parent' | 'draft'>): ZPath {
+  return childPath(parent.path, draft.name);
+}
+
+function isTtl(mode: CreateMode): boolean {
+  return mode === 'persistentTtl' || mode === 'persistentSequentialTtl';
+}
+
+function isEphemeralMode(mode: CreateMode): boolean {
+  return mode === 'ephemeral' || mode === 'ephemeralSequential';
+}
+
+export function isSequential(mode: CreateMode): boolean {
+  return mode.includes('Sequential');
+}
 
 const NO_DATA = new Uint8Array(0);
 
@@ -129,14 +188,8 @@ async function editOptions(creation: Creation): Promise<void> {
       items: [{ label: l10n.t('Done'), icon: 'check', value: 'done' }, ...optionItems(creation)],
     });
     if (ask === 'done') return;
-    const before = { ...draft };
-    try {
-      await ask(creation);
-    } catch (error) {
-      if (!(error instanceof WentBack)) throw error;
-      // Back must not leave a half-set option, such as a TTL type without a time.
-      Object.assign(draft, before);
-    }
+    // Back must not leave a half-set option, such as a TTL type without a time.
+    await editDraft(draft, () => ask(creation));
   }
 }
 
@@ -185,7 +238,6 @@ export async function reviewDraft(creation: Creation): Promise<Review<CreateOutc
   const info = {
     title: formatCreateTitle(creation),
     message: l10n.t('Looking for {0}', displayName(draft.name)),
-    detail: l10n.t('Press Escape to stop.'),
   };
   return flow.review(await flow.ui.progress(info, () => planCreate(flow.session.client, request)));
 }
@@ -259,4 +311,219 @@ function explain(error: ZkError, { flow, draft }: Creation, top: ZPath): string 
     default:
       return describeWriteError(error, flow.session.identity);
   }
+}
+
+/** An option's prompt counts as a second step, which gives it a Back button. */
+const optionHeader = (creation: Creation): PromptHeader => ({
+  title: formatCreateTitle(creation),
+  step: 2,
+  totalSteps: 2,
+});
+
+/** Asks for the create mode, and for the time to live if the mode needs one. */
+async function askMode(creation: Creation): Promise<void> {
+  const { ui, draft } = creation;
+  draft.mode = await ui.pick({
+    ...optionHeader(creation),
+    placeholder: l10n.t('Choose how long the znode lives'),
+    active: draft.mode,
+    items: modeItems(),
+  });
+  if (isTtl(draft.mode)) await askTtl(creation);
+}
+
+async function askTtl(creation: Creation): Promise<void> {
+  const { ui, draft } = creation;
+  draft.ttl = await ui.input({
+    ...optionHeader(creation),
+    prompt: l10n.t('Delete it after this long without changes, such as 30 s'),
+    placeholder: '5 min',
+    value: draft.ttl,
+    validate: validateTtl,
+  });
+}
+
+/** Asks where the initial data comes from, and loads it into the draft. */
+async function askData(creation: Creation): Promise<void> {
+  const { ui, draft, sources } = creation;
+  const editor = sources.activeEditor();
+  const items: PickItem<DataChoice>[] = [
+    { label: l10n.t('No data'), value: 'none' },
+    { label: l10n.t('Enter text'), value: 'typed' },
+    { label: l10n.t('From a file…'), value: 'file' },
+    { label: l10n.t('From the clipboard'), value: 'clipboard' },
+  ];
+  if (editor) {
+    const label = l10n.t('From the active editor');
+    items.push({ label, description: editor.name, value: 'editor' });
+  }
+  for (;;) {
+    draft.dataChoice = await ui.pick<DataChoice>({
+      ...optionHeader(creation),
+      placeholder: l10n.t('Choose the data of the znode'),
+      active: draft.dataChoice,
+      items,
+      typed: (text) => {
+        draft.typed = text;
+        return 'typed';
+      },
+    });
+    if (draft.dataChoice === 'typed') return askTyped(creation);
+    const problem = await loadData(creation, editor?.text ?? '');
+    if (problem === undefined) return;
+    if (problem !== '') ui.notify({ severity: 'error', message: problem });
+  }
+}
+
+/**
+ * Loads the chosen data into the draft. Returns an error message, an empty string if the file
+ * dialog was canceled, or undefined on success.
+ */
+async function loadData(creation: Creation, editorText: string): Promise<string | undefined> {
+  const { ui, draft, sources } = creation;
+  switch (draft.dataChoice) {
+    case 'none':
+    case 'typed':
+      draft.data = NO_DATA;
+      return undefined;
+    case 'editor':
+      draft.data = Buffer.from(editorText, 'utf8');
+      return validateSize(creation);
+    case 'clipboard':
+      draft.data = Buffer.from(await sources.readClipboard(), 'utf8');
+      return validateSize(creation);
+    case 'file': {
+      const title = formatCreateTitle(creation);
+      const file = await ui.pickFile({ title, action: l10n.t('Use as Data') });
+      if (file === undefined) return '';
+      try {
+        draft.data = await sources.readFile(file, creation.parent.session.client.maxBuffer);
+        return undefined;
+      } catch (error) {
+        return messageOf(error);
+      }
+    }
+  }
+}
+
+async function askTyped(creation: Creation): Promise<void> {
+  const { ui, draft } = creation;
+  draft.typed = await ui.input({
+    ...optionHeader(creation),
+    prompt: l10n.t('Stored as typed, in UTF-8. Quotes are part of the value.'),
+    value: draft.typed,
+    validate: (text) => {
+      draft.data = Buffer.from(text, 'utf8');
+      return validateSize(creation);
+    },
+  });
+  draft.data = Buffer.from(draft.typed, 'utf8');
+}
+
+/** Asks which ACL to use. `resolveAcl` applies the choice once the name is known. */
+async function askAcl(creation: Creation): Promise<void> {
+  const { ui, draft, parent } = creation;
+  const parentAcl = await readAcl(parent.session.client, parent.path);
+  draft.aclChoice = await ui.pick<AclChoice>({
+    ...optionHeader(creation),
+    placeholder: l10n.t('Choose who may read and change the znode'),
+    active: draft.aclChoice,
+    items: aclItems().map((item) =>
+      item.value === 'parent' ? { ...item, detail: describeParentAcl(parentAcl) } : item,
+    ),
+  });
+  if (draft.aclChoice === 'custom') await askAclText(creation);
+}
+
+function aclItems(): PickItem<AclChoice>[] {
+  return [
+    { label: l10n.t('Same as the parent'), value: 'parent' },
+    { label: l10n.t('Open'), detail: l10n.t('Full access for anyone.'), value: 'open' },
+    {
+      label: l10n.t('Only the creator'),
+      detail: l10n.t('Full access for your credentials only.'),
+      value: 'creator',
+    },
+    { label: l10n.t('Custom…'), detail: 'scheme:id:cdrwa', value: 'custom' },
+  ];
+}
+
+function describeParentAcl(acl: readonly AclEntry[]): string {
+  return isMasked(acl)
+    ? l10n.t('Partly hidden: only you and its visible entries get access.')
+    : displayName(formatAcl(acl), 120);
+}
+
+/**
+ * Sets the draft's ACL from the user's choice.
+ * @throws UserError if that is impossible
+ */
+async function resolveAcl({ parent, draft }: Creation): Promise<void> {
+  if (draft.aclChoice === 'custom') return;
+  draft.acl = { open: OPEN_ACL, creator: CREATOR_ACL, parent: undefined }[draft.aclChoice];
+  const who =
+    draft.aclChoice === 'creator' ? await readIdentities(parent.session.client) : undefined;
+  if (who && !isAuthenticated(who)) {
+    throw new UserError(
+      l10n.t('This connection has no credentials to identify a creator. Edit the connection.'),
+    );
+  }
+}
+
+async function askAclText(creation: Creation): Promise<void> {
+  const { ui, draft } = creation;
+  draft.aclText = await ui.input({
+    ...optionHeader(creation),
+    prompt: l10n.t(
+      'Entries as scheme:id:permissions, separated by commas. Permissions: c d r w a.',
+    ),
+    placeholder: 'world:anyone:r,auth::cdrwa',
+    value: draft.aclText,
+    validate: (text) => {
+      const acl = parseAcl(text);
+      return isProblems(acl) ? acl[0].message : undefined;
+    },
+  });
+  const acl = parseAcl(draft.aclText);
+  if (!isProblems(acl)) draft.acl = acl;
+}
+
+function validateSize({ draft: { data }, parent }: Creation): string | undefined {
+  return data.length <= parent.session.client.maxBuffer
+    ? undefined
+    : l10n.t('The data is {0}: {1}.', bytes(data.length), describeTooLarge());
+}
+
+/** Quick pick items for the seven create modes. */
+function modeItems(): PickItem<CreateMode>[] {
+  const number = l10n.t('The server appends a ten-digit counter.');
+  return [
+    {
+      label: l10n.t('Persistent'),
+      detail: l10n.t('Stays until it is deleted.'),
+      value: 'persistent',
+    },
+    { label: l10n.t('Persistent, sequential'), detail: number, value: 'persistentSequential' },
+    {
+      label: l10n.t('Ephemeral'),
+      detail: l10n.t('Deleted when this window disconnects or closes. Cannot have children.'),
+      value: 'ephemeral',
+    },
+    { label: l10n.t('Ephemeral, sequential'), detail: number, value: 'ephemeralSequential' },
+    {
+      label: l10n.t('Container'),
+      detail: l10n.t('Deleted after its last child is gone. Requires 3.5 or later.'),
+      value: 'container',
+    },
+    {
+      label: l10n.t('With time to live (TTL)'),
+      detail: l10n.t('Deleted after a set time without changes or children.'),
+      value: 'persistentTtl',
+    },
+    {
+      label: l10n.t('With time to live (TTL), sequential'),
+      detail: number,
+      value: 'persistentSequentialTtl',
+    },
+  ];
 }

@@ -1,11 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { describeChange } from '../../../services/znodes/changes/plans/undoText';
-import type { UndoStore } from '../../../services/znodes/undo/journal';
+import { isElsewhere, type UndoStore } from '../../../services/znodes/undo/journal';
 import { readPresence } from '../../../zk/api/presence';
 import type { Session } from '../../../zk/sessions';
 import { Commands } from '../../shared/host/contributions';
 import type { Prompter } from '../../shared/prompts/prompter';
-import { isElsewhere } from './undoPlace';
 
 /**
  * Warns about a move that left a subtree split between two paths, for example because its window

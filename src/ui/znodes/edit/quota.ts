@@ -7,7 +7,7 @@ import { lineage } from '../../../domain/znodes/path';
 import type { Quota, QuotaLimits } from '../../../zk/api/client';
 import { ZkError } from '../../../zk/api/errors';
 import { describeWriteError } from '../../../zk/api/errorText';
-import { Canceled, WentBack, type PickItem } from '../../shared/prompts/prompter';
+import { Canceled, unlessBack, type PickItem, type Prompter } from '../../shared/prompts/prompter';
 import type { Services } from '../../shared/services';
 import { withProductionLabel, formatTargetName } from '../../shared/znodes/target';
 import type { ZnodeContext } from '../../shared/znodes/znodeSelection';
@@ -24,9 +24,8 @@ export async function showQuota(
   const ui = withProductionLabel(target, services.ui);
   const title = l10n.t('Quota of {0}', displayName(path));
   const present = await ui
-    .progress(
-      { title, message: l10n.t('Reading the quota'), detail: l10n.t('Press Escape to stop.') },
-      (signal) => readQuotas(selected, signal),
+    .progress({ title, message: l10n.t('Reading the quota') }, (signal) =>
+      readQuotas(selected, signal),
     )
     .catch((error: unknown) => explain(error, selected));
   const { own, above } = present;
@@ -54,13 +53,9 @@ export async function showQuota(
     });
     if (choice === 'fixed' || (isReadOnly && choice !== 'save')) return;
     if (choice === 'save' || choice === 'remove') {
-      return save(selected, own, choice === 'save' ? limits : undefined, { ui });
+      return save(selected, own, choice === 'save' ? limits : undefined, ui);
     }
-    try {
-      limits = await askLimit(choice, limits, title, { ui });
-    } catch (error) {
-      if (!(error instanceof WentBack)) throw error;
-    }
+    limits = (await unlessBack(askLimit(choice, limits, title, ui))) ?? limits;
   }
 }
 
@@ -97,7 +92,7 @@ async function askLimit(
   which: Limit,
   limits: QuotaLimits,
   title: string,
-  { ui }: Pick<Services, 'ui'>,
+  ui: Prompter,
 ): Promise<QuotaLimits> {
   const parse = (text: string): number | undefined =>
     isCount(which) ? parseCount(text) : parseWhole(text, QUOTA);
@@ -125,7 +120,7 @@ async function save(
   selected: ZnodeContext,
   expected: Quota | undefined,
   limits: QuotaLimits | undefined,
-  { ui }: Pick<Services, 'ui'>,
+  ui: Prompter,
 ): Promise<void> {
   const { session, target, path } = selected;
   if (target.production) {

@@ -18,8 +18,8 @@ import { describeTime } from '../../shared/text/relativeTime';
 import { isErrorPlaceholder } from '../../shared/znodes/errorPlaceholders';
 import { znodeUri } from '../../shared/znodes/uri';
 import { RESTORED } from '../../shared/znodes/znodeSelection';
-import type { CopyCommand } from './copyQuestions';
-import type { DataSources } from './createDraft';
+import type { CopyCommand } from './copy';
+import type { DataSources } from './create';
 
 /** How long the status bar explains what a paste will do. */
 const HINT_MS = 8_000;

@@ -18,18 +18,23 @@ import {
   describeRestore,
   previewRestore,
 } from '../../../services/znodes/changes/plans/undoText';
-import type { BeforeImage, UndoEntry, UndoRecord } from '../../../services/znodes/undo/journal';
+import {
+  isElsewhere,
+  matchPlace,
+  type BeforeImage,
+  type UndoEntry,
+  type UndoRecord,
+} from '../../../services/znodes/undo/journal';
 import type { WriteEntry } from '../../../zk/api/writer';
 import { Commands } from '../../shared/host/contributions';
-import type { Prompter } from '../../shared/prompts/prompter';
-import { formatExcerpt } from '../../shared/text/excerpt';
+import { Canceled, type Prompter } from '../../shared/prompts/prompter';
 import {
   ChangeFlow,
   isUndoRoutine,
   type ChangeConfirmation,
   type ChangeServices,
 } from '../../shared/znodes/runChange';
-import { confirmPlace, describePlace, isElsewhere } from './undoPlace';
+import { formatExcerpt } from '../../shared/znodes/valueText';
 
 export interface UndoContext extends ChangeServices {
   /** Formats a timestamp for display. */
@@ -212,4 +217,42 @@ function reportUndo(
     message: sentences.join(' '),
     actions: outcome.stop ? [again] : [],
   });
+}
+
+/** Names the servers that an undo will write to, for example `Servers: a:2181,b:2181/app`. */
+function describePlace({ place: { now } }: UndoEntry): string[] {
+  return now === undefined ? [] : [l10n.t('Servers: {0}', now)];
+}
+
+/**
+ * Keeps saved data from being written to another ensemble, and asks if that can't be ruled out.
+ * @throws `UserError` if it is another ensemble or chroot, or `Canceled` if the user declines
+ */
+export async function confirmPlace(entry: UndoEntry, ui: Pick<Prompter, 'confirm'>): Promise<void> {
+  const { then, now } = entry.place;
+  const match = matchPlace(entry.place);
+  if (match === 'same') return;
+  const change = describeChange(entry);
+  if (match === 'different') {
+    throw new UserError(
+      l10n.t(
+        '“{0}” was done on another ensemble or chroot than {1} leads to now. Connect to that one first.',
+        change,
+        entry.connectionName,
+      ),
+    );
+  }
+  const agreed = await ui.confirm({
+    message:
+      then === undefined || entry.place.match
+        ? l10n.t('It is not known which servers “{0}” was done on.', change)
+        : l10n.t('“{0}” was done on different servers.', change),
+    detail: [
+      ...(then === undefined ? [] : [l10n.t('Done on: {0}', then)]),
+      l10n.t('{0} now connects to: {1}', entry.connectionName, now ?? ''),
+      l10n.t('If you continue, the saved data is written to these servers.'),
+    ].join('\n'),
+    action: l10n.t('Continue'),
+  });
+  if (!agreed) throw new Canceled();
 }

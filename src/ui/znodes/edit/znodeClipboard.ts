@@ -5,8 +5,7 @@ import { isWithin, parentPath, ROOT } from '../../../domain/znodes/path';
 import { formatTargetName } from '../../shared/znodes/target';
 import { isSameLocation, type ZnodeLocation } from '../../shared/znodes/znodeLocation';
 import { requireSession } from '../../shared/znodes/znodeSelection';
-import { copyInto, type CopyContext } from './copy';
-import type { CopyCommand } from './copyQuestions';
+import { copyInto, type CopyCommand, type CopyContext } from './copy';
 
 export interface SystemClipboard {
   readText(): PromiseLike<string>;

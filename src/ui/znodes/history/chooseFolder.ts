@@ -7,13 +7,14 @@ import { Canceled } from '../../shared/prompts/prompter';
  * @throws Canceled if the user dismisses the dialog
  */
 export async function chooseFolder(title = l10n.t('Choose a Data Folder')): Promise<vscode.Uri> {
-  const chosen = await vscode.window.showOpenDialog({
-    title,
-    canSelectFolders: true,
-    canSelectFiles: false,
-  });
-  if (!chosen?.[0]) throw new Canceled();
-  return chosen[0];
+  const chosen = await pickFolder(title);
+  if (!chosen) throw new Canceled();
+  return chosen;
+}
+
+async function pickFolder(title: string): Promise<vscode.Uri | undefined> {
+  const options = { title, canSelectFolders: true, canSelectFiles: false };
+  return (await vscode.window.showOpenDialog(options))?.[0];
 }
 
 /**
@@ -22,9 +23,5 @@ export async function chooseFolder(title = l10n.t('Choose a Data Folder')): Prom
  */
 export async function chooseLogFolder(): Promise<string | undefined> {
   const title = l10n.t('No Logs in This Folder: Choose Its dataLogDir');
-  const chosen = await chooseFolder(title).catch((error: unknown) => {
-    if (error instanceof Canceled) return undefined;
-    throw error;
-  });
-  return chosen?.fsPath;
+  return (await pickFolder(title))?.fsPath;
 }

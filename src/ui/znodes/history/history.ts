@@ -9,6 +9,7 @@ import type { AclEntry } from '../../../domain/znodes/acl';
 import { formatAclEntry } from '../../../domain/znodes/aclText';
 import { displayName } from '../../../domain/znodes/displayName';
 import { baseName, isWithin, ROOT, type ZPath } from '../../../domain/znodes/path';
+import { sameVersion } from '../../../domain/znodes/stat';
 import { matchesFilter, type PastChanges, zxidBefore } from '../../../sandbox/history/pastChanges';
 import { describeChange } from '../../../services/znodes/changes/plans/undoText';
 import { rebasePath } from '../../../services/znodes/subtree/copyPaths';
@@ -22,16 +23,14 @@ import { VirtualDocuments } from '../../shared/host/virtualDocuments';
 import type { Services } from '../../shared/services';
 import { plainText } from '../../shared/text/plainText';
 import { describeAge, describeTime } from '../../shared/text/relativeTime';
-import { toReadableValue } from '../../shared/znodes/readableValue';
-import { getValueAccess } from '../../shared/znodes/shortValue';
 import { parseZnodeUri } from '../../shared/znodes/uri';
+import { getValueAccess, toReadableValue } from '../../shared/znodes/valueText';
 import { requireSession, type ZnodeContext } from '../../shared/znodes/znodeSelection';
-import type { ChangeRow } from './changeRows';
 import type { DataFolders, OpenFolder } from './dataFolders';
-import { affects, type HistoryRow, mergeRows, type SeenRow } from './historyRows';
+import { affects, mergeRows, type ChangeRow, type HistoryRow, type SeenRow } from './historyRows';
 import { chooseDataFolder, chooseRestoreTarget } from './historyTargets';
 import { type ActionRow, HistoryView } from './historyView';
-import { RowValueReader } from './rowValues';
+import { RowValueReader } from './rowText';
 
 type HistoryContext = Pick<
   Services,
@@ -137,12 +136,8 @@ export class History extends DisposableOwner {
       return this.render();
     }
     const { czxid, version } = row.before;
-    const earlier = {
-      connectionId: this.scope?.selected.session.id,
-      path: row.path,
-      czxid,
-      version,
-    };
+    const connectionId = this.scope?.selected.session.id;
+    const earlier = { connectionId, path: row.path, czxid, version };
     await vscode.commands.executeCommand(Commands.znodeCompareWithEarlier, earlier);
   }
 
@@ -328,9 +323,7 @@ async function listSeenRows(
     const { afterImages } = await readJournaledValues(undo, connectionId, path);
     for (const [index, after] of values.entries()) {
       const before = values[index + 1];
-      const isJournaled = afterImages.some(
-        ({ czxid, version }) => czxid === after.czxid && version === after.version,
-      );
+      const isJournaled = afterImages.some((written) => sameVersion(written, after));
       if (!before || isJournaled) continue;
       rows.push({ kind: 'seen', id: `seen-${before.id}-${after.id}`, path, before, after });
     }

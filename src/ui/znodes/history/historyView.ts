@@ -3,6 +3,7 @@ import * as vscode from 'vscode';
 import { every } from '../../../base/async';
 import { DisposableOwner } from '../../../base/disposable';
 import { UserError } from '../../../base/userError';
+import { setContext } from '../../shared/host/commands';
 import { Commands, ContextKeys, Views } from '../../shared/host/contributions';
 import { TreeRefresher } from '../../shared/host/treeRefresher';
 import { getClickedItem } from '../../shared/znodes/clickedItem';
@@ -34,7 +35,7 @@ export class HistoryView<S>
   extends DisposableOwner
   implements vscode.TreeDataProvider<HistoryViewRow<S>>
 {
-  private readonly changed = new TreeRefresher<HistoryViewRow<S>>();
+  private readonly changed = this.store.add(new TreeRefresher<HistoryViewRow<S>>());
   private readonly view: vscode.TreeView<HistoryViewRow<S>>;
   private content: HistoryContent<S> | undefined;
 
@@ -42,7 +43,6 @@ export class HistoryView<S>
 
   constructor() {
     super();
-    this.store.add(this.changed);
     this.view = this.store.add(
       vscode.window.createTreeView(Views.history, { treeDataProvider: this }),
     );
@@ -57,7 +57,7 @@ export class HistoryView<S>
 
   /** Shows the view. Call `update` first, so that its first load has the rows. */
   async focus(): Promise<void> {
-    await vscode.commands.executeCommand('setContext', ContextKeys.hasHistory, true);
+    await setContext(ContextKeys.hasHistory, true);
     await vscode.commands.executeCommand(`${Views.history}.focus`);
   }
 

@@ -1,17 +1,19 @@
 import * as l10n from '@vscode/l10n';
 import { formatCount } from '../../../domain/common/numbers';
+import { isPublicAcl, type AclEntry } from '../../../domain/znodes/acl';
 import { displayName } from '../../../domain/znodes/displayName';
 import { formatSessionId, formatZxid } from '../../../domain/znodes/format';
 import { baseName, ROOT, type ZPath } from '../../../domain/znodes/path';
 import { parseUrlName } from '../../../domain/znodes/urlName';
-import { maskUrlNames } from '../../../domain/znodes/values/secrets';
+import { isSecretName, maskUrlNames } from '../../../domain/znodes/values/secrets';
 import type { PastChange, PastChanges } from '../../../sandbox/history/pastChanges';
 import { countZnodes } from '../../../services/znodes/changes/changeText';
 import { describeChange } from '../../../services/znodes/changes/plans/undoText';
 import { rebasePath } from '../../../services/znodes/subtree/copyPaths';
-import { matchPlace, type ChangeKind } from '../../../services/znodes/undo/journal';
+import { matchPlace, type ChangeKind, type UndoStore } from '../../../services/znodes/undo/journal';
+import type { ZkReader } from '../../../zk/api/client';
+import { formatShortValue } from '../../shared/znodes/valueText';
 import type { HistoryRow, JournalRow, SeenRow } from './historyRows';
-import { formatTransition, type RowValues } from './rowValues';
 
 /** The display text of a row in the *History* view. */
 export interface RowText {
@@ -132,7 +134,7 @@ function summarizeEntry({ entry, logged }: JournalRow, count: number | undefined
   const isCreate = logged.length > 0 && logged.every(({ change }) => change.type === 'create');
   const kind = entry.kind === 'sync' && isCreate ? 'create' : entry.kind;
   const hasTarget = kind === 'copy' || kind === 'move';
-  const isElsewhere = place.now !== undefined && matchPlace(place) !== 'same';
+  const isOnOthers = place.now !== undefined && matchPlace(place) !== 'same';
   return {
     path: paths[hasTarget ? 1 : 0] ?? ROOT,
     time,
@@ -142,7 +144,7 @@ function summarizeEntry({ entry, logged }: JournalRow, count: number | undefined
         ? l10n.t('text replaced in {0}', countZnodes(count))
         : withCount(describeKind(kind), hasTarget ? 0 : paths.length - 1),
       ...(isComplete ? [] : [l10n.t('interrupted')]),
-      ...(isElsewhere ? [l10n.t('on other servers')] : []),
+      ...(isOnOthers ? [l10n.t('on other servers')] : []),
     ].join(' · '),
     author: l10n.t('by you'),
     details: [describeChange(entry), ...(isOurs ? [l10n.t('in this window')] : [])],
@@ -190,3 +192,71 @@ function describeLoggedChange({ type, cause, descendants }: PastChange): string 
   if (cause === 'deleteContainer') return l10n.t('removed by the server');
   return withCount(describeKind(type), descendants?.count);
 }
+
+/** A row's summary: its values as `30 → 45`, or how many znodes it wrote. */
+interface RowValues {
+  readonly transition?: string | undefined;
+  readonly count?: number | undefined;
+}
+
+/** Each row costs a file or a request, so only the newest ones get their values. */
+const MAX_ROWS_READ = 30;
+
+/**
+ * Formats a change as `30 → 45`, if both values are short, not secret and readable by anyone.
+ * @param path includes the chroot, which may be the only part that suggests a secret
+ */
+function formatTransition(
+  path: string,
+  acl: readonly AclEntry[] | undefined,
+  ...values: [before: Uint8Array | undefined, after: Uint8Array | undefined]
+): string | undefined {
+  if (!acl || !isPublicAcl(acl) || isSecretName(path)) return undefined;
+  const texts = values.map((data) => data && formatShortValue(data));
+  return texts.includes(undefined) ? undefined : texts.join(' → ');
+}
+
+/** Reads the values of the rows that don't come from a transaction log, once for each row. */
+export class RowValueReader {
+  private known = new Map<string, RowValues>();
+
+  constructor(private readonly undo: Pick<UndoStore, 'read'>) {}
+
+  /** Returns the values by row ID. */
+  async read(
+    rows: readonly HistoryRow[],
+    client: Pick<ZkReader, 'getAcl'>,
+    chroot: ZPath,
+  ): Promise<ReadonlyMap<string, RowValues>> {
+    const known = new Map<string, RowValues>();
+    for (const row of rows) {
+      if (known.size === MAX_ROWS_READ) break;
+      if (row.kind === 'logged' || (row.kind === 'journaled' && !hasValues(row))) continue;
+      known.set(row.id, this.known.get(row.id) ?? (await this.readRow(row, client, chroot)));
+    }
+    return (this.known = known);
+  }
+
+  private async readRow(
+    row: JournalRow | SeenRow,
+    client: Pick<ZkReader, 'getAcl'>,
+    chroot: ZPath,
+  ): Promise<RowValues> {
+    if (row.kind === 'seen') {
+      // Without the ACL, as after a deletion, the row just doesn't show its values.
+      const { acl } = await client.getAcl(row.path).catch(() => ({ acl: undefined }));
+      return {
+        transition: formatTransition(chroot + row.path, acl, row.before.data, row.after.data),
+      };
+    }
+    const record = await this.undo.read(row.id);
+    const [before, after] = [record?.beforeImages[0], record?.afterImages[0]];
+    const count = record?.afterImages.length;
+    if (count !== 1 || !before) return { count };
+    const transition = formatTransition(chroot + before.path, before.acl, before.data, after?.data);
+    return { count, transition };
+  }
+}
+
+const hasValues = ({ entry: { kind, isComplete } }: JournalRow): boolean =>
+  isComplete && (kind === 'setData' || kind === 'replace');

@@ -10,6 +10,7 @@ import { guessLanguage } from '../../../domain/znodes/language';
 import { baseName, isWithin, ROOT, type ZPath } from '../../../domain/znodes/path';
 import { rebasePath } from '../../../services/znodes/subtree/copyPaths';
 import type { Difference, TreeZnode } from '../../../services/znodes/subtree/difference';
+import { setContext } from '../../shared/host/commands';
 import { Commands, ContextKeys, Views } from '../../shared/host/contributions';
 import { decodeRules } from '../../shared/host/settings';
 import { TreeRefresher } from '../../shared/host/treeRefresher';
@@ -18,8 +19,8 @@ import { withProgressNotification } from '../../shared/prompts/progress';
 import type { Services } from '../../shared/services';
 import { plainText } from '../../shared/text/plainText';
 import { getClickedItem } from '../../shared/znodes/clickedItem';
-import { toReadableValue } from '../../shared/znodes/readableValue';
 import type { ChangeServices } from '../../shared/znodes/runChange';
+import { toReadableValue } from '../../shared/znodes/valueText';
 import { applyDifferences } from './apply';
 import {
   type ChangeNode,
@@ -44,9 +45,9 @@ const SCHEME = 'zookeeper-side';
  * The *Changes* view: lists the writes from a source to a target, with a checkbox for each znode.
  */
 export class ChangesView extends DisposableOwner implements vscode.TreeDataProvider<ChangeNode> {
-  private readonly changed = new TreeRefresher<ChangeNode>();
+  private readonly changed = this.store.add(new TreeRefresher<ChangeNode>());
   private readonly view: vscode.TreeView<ChangeNode>;
-  private readonly documents: SideDocuments;
+  private readonly documents = this.store.add(new SideDocuments());
   private comparison: Comparison | undefined;
   private groups = new Map<DifferenceGroup, readonly DifferenceNode[]>();
   private checked = new Set<ZPath>();
@@ -57,8 +58,6 @@ export class ChangesView extends DisposableOwner implements vscode.TreeDataProvi
 
   constructor(private readonly services: ChangesViewServices) {
     super();
-    this.documents = this.store.add(new SideDocuments());
-    this.store.add(this.changed);
     this.view = this.store.add(
       vscode.window.createTreeView(Views.changes, { treeDataProvider: this }),
     );
@@ -75,7 +74,7 @@ export class ChangesView extends DisposableOwner implements vscode.TreeDataProvi
   async show(comparison: Comparison): Promise<void> {
     const differences = await withProgressNotification(comparison.title, comparison.compare);
     this.update(comparison, differences);
-    await this.setContext();
+    await this.updateContextKeys();
     await vscode.commands.executeCommand(`${Views.changes}.focus`);
   }
 
@@ -105,12 +104,13 @@ export class ChangesView extends DisposableOwner implements vscode.TreeDataProvi
   }
 
   async close(): Promise<void> {
-    if (this.view.visible) await closePanel();
+    // Otherwise, VS Code would switch the panel to the Terminal tab and start a shell.
+    if (this.view.visible) await vscode.commands.executeCommand('workbench.action.closePanel');
     this.comparison = undefined;
     this.groups.clear();
     this.documents.reset(undefined, []);
     this.changed.fire();
-    await this.setContext();
+    await this.updateContextKeys();
   }
 
   /** Opens the diff of the selected row. */
@@ -247,18 +247,16 @@ export class ChangesView extends DisposableOwner implements vscode.TreeDataProvi
     return stat.mzxid > comparedZxid || stat.pzxid > comparedZxid;
   }
 
-  private async setContext(): Promise<void> {
+  private async updateContextKeys(): Promise<void> {
     const { comparison } = this;
     const target =
       comparison && this.services.connections.find(comparison.target.place.connectionId);
-    const keys = {
-      [ContextKeys.hasChanges]: comparison !== undefined,
-      [ContextKeys.canSwapChanges]: comparison?.swap !== undefined,
-      [ContextKeys.canApplyChanges]: comparison !== undefined && target?.pointInTime === undefined,
-    };
-    for (const [key, value] of Object.entries(keys)) {
-      await vscode.commands.executeCommand('setContext', key, value);
-    }
+    await setContext(ContextKeys.hasChanges, comparison !== undefined);
+    await setContext(ContextKeys.canSwapChanges, comparison?.swap !== undefined);
+    await setContext(
+      ContextKeys.canApplyChanges,
+      !!comparison && target?.pointInTime === undefined,
+    );
   }
 }
 
@@ -327,22 +325,12 @@ class SideDocuments implements Disposable {
 }
 
 function formatValue({ path, data }: TreeZnode, root: ZPath): string {
-  const { bytes } = toReadableValue(
-    rebasePath(path, ROOT, root),
-    data ?? new Uint8Array(0),
-    decodeRules(),
+  const stored = data ?? new Uint8Array(0);
+  return (
+    decodeUtf8(toReadableValue(rebasePath(path, ROOT, root), stored, decodeRules()).bytes) ?? ''
   );
-  return decodeUtf8(bytes) ?? '';
 }
 
 function formatAcl({ acl }: TreeZnode): string {
   return (acl ?? []).map((entry) => `${formatAclEntry(entry)}\n`).join('');
-}
-
-/**
- * Closes the panel. Call it before hiding the last view of the active panel tab, or VS Code switches
- * to the Terminal tab and starts a shell.
- */
-async function closePanel(): Promise<void> {
-  await vscode.commands.executeCommand('workbench.action.closePanel');
 }

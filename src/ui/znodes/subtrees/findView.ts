@@ -13,6 +13,7 @@ import { countSubtree } from '../../../services/znodes/subtree/countSubtree';
 import { findZnodes, type ZnodeMatches } from '../../../services/znodes/subtree/findZnodes';
 import { withFollowerReader } from '../../../services/znodes/subtree/followers';
 import { RateLimiter } from '../../../zk/api/rateLimiter';
+import { setContext } from '../../shared/host/commands';
 import { ContextKeys, Views } from '../../shared/host/contributions';
 import { decodeRules } from '../../shared/host/settings';
 import { WebviewHost } from '../../shared/host/webviewHost';
@@ -78,7 +79,7 @@ export class FindView implements vscode.WebviewViewProvider, Disposable {
     const editor = vscode.window.activeTextEditor;
     const selectedText = editor?.document.getText(editor.selection) ?? '';
     this.begin = { type: 'focus', text: selectedText.includes('\n') ? '' : selectedText };
-    await vscode.commands.executeCommand('setContext', ContextKeys.hasFindResults, true);
+    await setContext(ContextKeys.hasFindResults, true);
     await vscode.commands.executeCommand(`${Views.find}.focus`);
     this.update();
   }

@@ -15,9 +15,9 @@ export function registerSubtrees(services: Services): Disposable {
     [Commands.subtreeFind]: async (...args) =>
       (await views.get()).find.ask(await selection.resolveContext(args)),
     [Commands.subtreeSizes]: async (...args) =>
-      (await views.get()).showSizes(await selection.resolveContext(args)),
+      (await import('./sizesPanel')).showSizes(await selection.resolveContext(args), services),
     [Commands.subtreeExport]: async (...args) =>
-      (await views.get()).export(await selection.resolveContext(args)),
+      (await import('./export')).exportSubtree(await selection.resolveContext(args), services),
     [Commands.subtreeImport]: async (...args) =>
       (await views.get()).import(await selection.resolveContext(args)),
     // Menus pass two arguments. History passes a past state as the third, and *Compare With…* the

@@ -6,7 +6,7 @@ import { displayName, summarizePaths } from '../../../domain/znodes/displayName'
 import { ROOT, type ZPath } from '../../../domain/znodes/path';
 import { isEphemeral } from '../../../domain/znodes/stat';
 import { encodeValue } from '../../../domain/znodes/values/encode';
-import { replaceMatches, type Replacement } from '../../../domain/znodes/values/replacement';
+import { replaceMatches, type Replacement } from '../../../domain/znodes/values/search';
 import { findSyntaxRegression } from '../../../domain/znodes/values/syntax';
 import { isServerManaged } from '../../../services/znodes/changes/plans/syncPlan';
 import { rebasePath } from '../../../services/znodes/subtree/copyPaths';

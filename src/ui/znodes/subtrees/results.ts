@@ -5,17 +5,20 @@ import { formatCount } from '../../../domain/common/numbers';
 import { displayName } from '../../../domain/znodes/displayName';
 import { guessLanguage } from '../../../domain/znodes/language';
 import { baseName, type ZPath } from '../../../domain/znodes/path';
-import { expandReplacement, type Replacement } from '../../../domain/znodes/values/replacement';
-import type { TextMatch } from '../../../domain/znodes/values/search';
+import {
+  expandReplacement,
+  type Replacement,
+  type TextMatch,
+} from '../../../domain/znodes/values/search';
 import type { ZnodeMatches } from '../../../services/znodes/subtree/findZnodes';
 import { Commands, Views } from '../../shared/host/contributions';
 import { TreeRefresher } from '../../shared/host/treeRefresher';
 import { VirtualDocuments } from '../../shared/host/virtualDocuments';
 import { plainText } from '../../shared/text/plainText';
 import { getClickedItem } from '../../shared/znodes/clickedItem';
-import { PREVIEW_BYTES } from '../../shared/znodes/preview';
+import { getZnodeOpenArgs } from '../../shared/znodes/uri';
+import { PREVIEW_BYTES } from '../../shared/znodes/valueText';
 import type { ZnodeLocation } from '../../shared/znodes/znodeLocation';
-import { getZnodeOpenArgs } from '../../shared/znodes/znodeTab';
 import { previewValue, whyNotReplaceable } from './replace';
 
 interface ZnodeNode {

@@ -8,8 +8,8 @@ import type { FromSizesPage, SizeNode, ToSizesPage } from '../../../protocol/siz
 import { countZnodes } from '../../../services/znodes/changes/changeText';
 import { countSubtree } from '../../../services/znodes/subtree/countSubtree';
 import { withFollowerReader } from '../../../services/znodes/subtree/followers';
-import { measure, type MeasuredSubtree } from '../../../services/znodes/subtree/measure';
 import { readTree, type FoundZnode } from '../../../services/znodes/subtree/readTree';
+import { measure, type MeasuredSubtree } from '../../../services/znodes/subtree/sizes';
 import type { ZkReader } from '../../../zk/api/client';
 import { RateLimiter } from '../../../zk/api/rateLimiter';
 import { Commands, SIZES_VIEW } from '../../shared/host/contributions';

@@ -4,9 +4,7 @@ import type { ZnodeLocation } from '../../shared/znodes/znodeLocation';
 import type { ZnodeContext } from '../../shared/znodes/znodeSelection';
 import { ChangesView, type ChangesViewServices } from './changesView';
 import { compareWith, importInto, restoreFrom } from './comparisons';
-import { exportSubtree } from './export';
 import { FindView } from './findView';
-import { showSizes } from './sizesPanel';
 
 type SubtreeServices = ChangesViewServices &
   Pick<Services, 'connections' | 'extensionUri' | 'log' | 'rings'>;
@@ -26,14 +24,6 @@ export class SubtreeViews extends DisposableOwner {
         if (this.changes.involves(id)) void this.changes.close();
       }),
     );
-  }
-
-  showSizes(selected: ZnodeContext): void {
-    showSizes(selected, this.services);
-  }
-
-  export(selected: ZnodeContext): Promise<void> {
-    return exportSubtree(selected, this.services);
   }
 
   async import(selected: ZnodeContext): Promise<void> {

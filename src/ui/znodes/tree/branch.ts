@@ -1,8 +1,10 @@
+import * as l10n from '@vscode/l10n';
 import { within } from '../../../base/async';
 import type { Disposable } from '../../../base/disposable';
-import { compileFilter } from '../../../domain/znodes/filter';
+import { formatCount } from '../../../domain/common/numbers';
 import { compareNames, sortNames } from '../../../domain/znodes/names';
 import { childPath, type ZPath } from '../../../domain/znodes/path';
+import { compileFilter } from '../../../domain/znodes/wildcards';
 import type { ZnodeCache } from '../../../zk/cache/znodeCache';
 import type { RowDetails } from './rowDetails';
 
@@ -233,4 +235,30 @@ function buildPage(sorted: readonly string[], { limit, matches, pinned }: PageOp
       ? matching.slice(0, limit)
       : matching.filter((name, index) => index < limit || pinned.has(name));
   return { shown, matching: matching.length };
+}
+
+/** The filter, watch and throttling state of a tree item's children. */
+export interface BranchState {
+  readonly filter: string;
+  /** Number of names that match the filter, or undefined until they are loaded. */
+  readonly matching: number | undefined;
+  /** Whether the whole subtree is watched. */
+  readonly isWatched: boolean;
+  /** Whether it is polled every two seconds because it changes too often to watch. */
+  readonly isThrottled: boolean;
+  /** Whether the server is slow to answer, so that the children may be out of date. */
+  readonly isOverdue: boolean;
+}
+
+export function describeBranch(state: BranchState): string[] {
+  const { filter, matching, isWatched, isThrottled, isOverdue } = state;
+  const parts: string[] = [];
+  if (isWatched) parts.push(l10n.t('watching subtree'));
+  if (isOverdue) parts.push(l10n.t('waiting for the server'));
+  else if (isThrottled) parts.push(l10n.t('too many changes, refreshed every 2 s'));
+  if (filter !== '') {
+    const found = matching === undefined ? '' : ` (${formatCount(matching)})`;
+    parts.push(l10n.t('filter: {0}', filter) + found);
+  }
+  return parts;
 }

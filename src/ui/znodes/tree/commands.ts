@@ -11,10 +11,9 @@ import { Commands } from '../../shared/host/contributions';
 import { pageSize } from '../../shared/host/settings';
 import type { Services } from '../../shared/services';
 import { getClickedItem } from '../../shared/znodes/clickedItem';
-import { getActiveEditorZnode } from '../../shared/znodes/uri';
+import { getActiveEditorZnode, getZnodeOpenArgs } from '../../shared/znodes/uri';
 import { toZnodeLocation, type ZnodeLocation } from '../../shared/znodes/znodeLocation';
 import { requireSession } from '../../shared/znodes/znodeSelection';
-import { getZnodeOpenArgs } from '../../shared/znodes/znodeTab';
 import { isBranch, pathOf, type BranchNode, type MoreNode, type TreeNode } from './nodes';
 import type { ConnectionsProvider } from './provider';
 import { addRecentZnode } from './recentZnodes';
@@ -37,6 +36,12 @@ export function registerTreeCommands(
     const node = target instanceof vscode.Uri ? undefined : (target ?? view.selected);
     if (node === undefined || isBranch(node)) return node;
     return node.kind === 'folder' ? undefined : node.parent;
+  };
+
+  const requireBranch = (node: BranchNode | undefined) => {
+    const branch = node && provider.branch(node);
+    if (!branch) throw new UserError(l10n.t('Select a znode in the Connections view first.'));
+    return { node, branch };
   };
 
   const refresh = (target: TreeArgument): void => {
@@ -73,9 +78,7 @@ export function registerTreeCommands(
   };
 
   const filter = async (target: TreeArgument): Promise<void> => {
-    const node = findBranchNode(target);
-    const branch = node && provider.branch(node);
-    if (!branch) throw new UserError(l10n.t('Select a znode in the Connections view first.'));
+    const { node, branch } = requireBranch(findBranchNode(target));
     branch.filter = await ui.input({
       title: l10n.t('Filter Children'),
       prompt: l10n.t('Part of a name, or a pattern with * and ?. Leave empty to show all.'),
@@ -86,17 +89,13 @@ export function registerTreeCommands(
   };
 
   const clearFilter = (target: TreeArgument): void => {
-    const node = findBranchNode(target);
-    const branch = node && provider.branch(node);
-    if (!branch) throw new UserError(l10n.t('Select a znode in the Connections view first.'));
+    const { node, branch } = requireBranch(findBranchNode(target));
     branch.filter = '';
     provider.render(node);
   };
 
   const deleteFiltered = async (target: TreeArgument): Promise<void> => {
-    const node = target && findBranchNode(target);
-    const branch = node && provider.branch(node);
-    if (!branch) throw new UserError(l10n.t('Select a znode in the Connections view first.'));
+    const { branch } = requireBranch(target && findBranchNode(target));
     const { connectionId, path } = branch;
     // The tree shows one page, and its list may be paused or behind.
     const { names } = await requireSession(services, connectionId).client.getChildren(path);
@@ -111,10 +110,8 @@ export function registerTreeCommands(
 
   /** Throws a `UserError` if the connection is closed or the znode doesn't exist. */
   const find = async ({ connectionId, path }: ZnodeLocation): Promise<Presence> => {
-    const session = sessions.get(connectionId);
+    const presence = await readPresence(requireSession(services, connectionId).client, path);
     const name = connections.find(connectionId)?.name ?? connectionId;
-    if (!session) throw new UserError(l10n.t('Connect to {0} first.', name));
-    const presence = await readPresence(session.client, path);
     if (!presence) throw new UserError(l10n.t('{0} does not exist on {1}.', path, name));
     return presence;
   };

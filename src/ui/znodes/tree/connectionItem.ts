@@ -11,8 +11,8 @@ import { Commands } from '../../shared/host/contributions';
 import { describeTime } from '../../shared/text/relativeTime';
 import { describeState, describeStateBriefly } from '../../shared/text/stateText';
 import { getConnectionColor } from '../../shared/znodes/connectionColor';
-import { describeBranch, type BranchState } from './branchState';
-import { connectionUri } from './findingDecorations';
+import { describeBranch, type BranchState } from './branch';
+import { connectionUri } from './decorations';
 import { idOf, type ConnectionNode, type FolderNode } from './nodes';
 
 /** Renders a folder, initially expanded so that its connections are visible. */

@@ -38,11 +38,7 @@ export async function canShow(
   }
   const { client } = session;
   const found = await ui.progress(
-    {
-      title: l10n.t('Go to Znode'),
-      message: l10n.t('Looking for {0}', path),
-      detail: l10n.t('Press Escape to stop.'),
-    },
+    { title: l10n.t('Go to Znode'), message: l10n.t('Looking for {0}', path) },
     (signal) => readPresence(client, path, { signal }),
   );
   if (found) return true;

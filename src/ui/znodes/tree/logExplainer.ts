@@ -4,16 +4,16 @@ import { Readable } from 'node:stream';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { messageOf } from '../../../base/assert';
-import { type Disposable, DisposableStore } from '../../../base/disposable';
+import { DisposableOwner } from '../../../base/disposable';
 import { UserError } from '../../../base/userError';
 import { type ErrorClues, parseError } from '../../../domain/applications/errorClues';
-import { isProblems } from '../../../domain/common/problem';
 import type { NotChecked, Report } from '../../../domain/findings/finding';
 import { formatReport } from '../../../domain/findings/reportText';
 import { type LiveReport, reportLogs } from '../../../domain/health/logs/logReport';
 import {
   gatewayOf,
   parseKubernetesGateway,
+  podOfHost,
   type PodNamespace,
 } from '../../../domain/znodes/connection/addressMap';
 import { displayName } from '../../../domain/znodes/displayName';
@@ -22,18 +22,23 @@ import { checkApplications } from '../../../services/health/check/checkApplicati
 import { runCheck } from '../../../services/health/check/runCheck';
 import { scanLog } from '../../../services/health/check/scanLog';
 import { findOwner } from '../../../services/health/monitor/owner';
-import { chrootOf, parseConnectString } from '../../../zk/api/connectString';
+import { chrootOf, hostsOf } from '../../../zk/api/connectString';
 import { RateLimiter } from '../../../zk/api/rateLimiter';
 import type { Session } from '../../../zk/sessions';
 import { readPodLog } from '../../../zk/transport/kubernetes';
 import { Commands } from '../../shared/host/contributions';
+import { findDocument } from '../../shared/host/editors';
 import { VirtualDocuments } from '../../shared/host/virtualDocuments';
 import { chooseSession } from '../../shared/prompts/chooseSession';
 import { Canceled, type Notice } from '../../shared/prompts/prompter';
 import type { Services } from '../../shared/services';
 import { znodeUri } from '../../shared/znodes/uri';
-import { type ErrorExplanation, searchForError, stripChroot } from './errorSearch';
-import { describeNoFinding } from './explanationText';
+import {
+  describeNoFinding,
+  searchForError,
+  stripChroot,
+  type ErrorExplanation,
+} from './errorSearch';
 import type { ConnectionsView } from './view';
 import { searchBudget, ZnodeFinder } from './znodeFinder';
 
@@ -64,8 +69,7 @@ interface LocatedError extends Omit<ErrorExplanation, 'isChecked'> {
 }
 
 /** Runs *Explain a Log or Error*, and shows its reports as documents that link to the logs' lines. */
-export class LogExplainer implements Disposable {
-  private readonly store = new DisposableStore();
+export class LogExplainer extends DisposableOwner {
   private readonly documents = this.store.add(new VirtualDocuments(SCHEME));
   /** For each report's URI, the logs by their displayed names. */
   private readonly logs = new Map<string, ReadonlyMap<string, vscode.Uri>>();
@@ -75,6 +79,7 @@ export class LogExplainer implements Disposable {
     private readonly services: Services,
     private readonly view: ConnectionsView,
   ) {
+    super();
     const provideDocumentLinks = (document: vscode.TextDocument) => this.findLinks(document);
     this.store.add(
       vscode.languages.registerDocumentLinkProvider({ scheme: SCHEME }, { provideDocumentLinks }),
@@ -86,13 +91,8 @@ export class LogExplainer implements Disposable {
     const title = l10n.t('Explain a Log or Error');
     const choice = await chooseLogs(this.services, title);
     const { sources, excerpt } = choice;
-    const report = await ui.progress(
-      {
-        title,
-        message: l10n.t('Reading the logs'),
-        detail: l10n.t('Press Escape to stop waiting'),
-      },
-      (signal) => this.read(choice, signal),
+    const report = await ui.progress({ title, message: l10n.t('Reading the logs') }, (signal) =>
+      this.read(choice, signal),
     );
     // A whole log names many paths and sessions in passing, so only an application's error counts.
     const quoted = report.findings.flatMap(({ quotes = [] }) => quotes.map(({ text }) => text));
@@ -113,10 +113,6 @@ export class LogExplainer implements Disposable {
     // A stack trace's file paths and URLs are no znodes, so not finding them isn't worth a note.
     const note = isLocated ? located?.notice.message : undefined;
     return this.show(sources, report, note);
-  }
-
-  dispose(): void {
-    this.store.dispose();
   }
 
   private async read(
@@ -208,11 +204,7 @@ async function chooseLogs(
       'Fetch the Pod Logs of {0}',
       connections.find(session.id)?.name ?? session.id,
     );
-    const progress = {
-      title,
-      message: l10n.t('Reading the logs'),
-      detail: l10n.t('Press Escape to stop waiting'),
-    };
+    const progress = { title, message: l10n.t('Reading the logs') };
     const value = () => ui.progress(progress, (signal) => fromPods(session, namespace, signal));
     return [{ label, icon: 'cloud-download', value }];
   });
@@ -234,10 +226,7 @@ const openSource = ({ uri, text }: LogSource): AsyncIterable<Uint8Array> =>
 
 async function fromFile(uri: vscode.Uri): Promise<LogChoice> {
   const name = basename(uri.path);
-  const isEdited = vscode.workspace.textDocuments.some(
-    (document) => document.isDirty && document.uri.toString() === uri.toString(),
-  );
-  if (uri.scheme === 'file' && !isEdited) return { sources: [{ name, uri }] };
+  if (uri.scheme === 'file' && !findDocument(uri)?.isDirty) return { sources: [{ name, uri }] };
   return {
     sources: [{ name, uri, text: (await vscode.workspace.openTextDocument(uri)).getText() }],
   };
@@ -255,9 +244,9 @@ async function fromPods(
   namespace: PodNamespace,
   signal: AbortSignal,
 ): Promise<LogChoice> {
-  const address = parseConnectString(session.options.connectString);
-  const hosts = isProblems(address) ? [] : address.hosts;
-  const names = [...new Set(hosts.map(({ host }) => host.split('.')[0] ?? host))];
+  const names = [
+    ...new Set(hostsOf(session.options.connectString).map(({ host }) => podOfHost(host))),
+  ];
   const results = await Promise.all(
     names.map((name) =>
       readPodLog(namespace, name, signal).then(
@@ -311,11 +300,7 @@ async function locateError(
   const connectionId = session.id;
   const name = connections.find(connectionId)?.name ?? connectionId;
   const explanation = await ui.progress(
-    {
-      title,
-      message: l10n.t('Checking {0}', name),
-      detail: l10n.t('Press Escape to stop waiting'),
-    },
+    { title, message: l10n.t('Checking {0}', name) },
     (signal) => search(services, session, clues, signal),
   );
   const { path, foundBy } = explanation;

@@ -12,8 +12,7 @@ import {
 } from '../../../domain/znodes/path';
 import type { Session, SessionChanges, Sessions } from '../../../zk/sessions';
 import { TreeRefresher } from '../../shared/host/treeRefresher';
-import { Branch } from './branch';
-import type { BranchState } from './branchState';
+import { Branch, type BranchState } from './branch';
 import { renderConnection, renderFolder } from './connectionItem';
 import type { ExpandedItems } from './expandedItems';
 import {

@@ -14,11 +14,7 @@ import type { ZkReader } from '../../../zk/api/client';
 import { ZkError } from '../../../zk/api/errors';
 import { aclRevision, PublicValue } from '../../../zk/cache/publicValue';
 import type { ZnodeCache } from '../../../zk/cache/znodeCache';
-import {
-  formatShortValue,
-  MAX_SHORT_BYTES,
-  type ValueAccess,
-} from '../../shared/znodes/shortValue';
+import { formatShortValue, MAX_SHORT_BYTES, type ValueAccess } from '../../shared/znodes/valueText';
 
 const MAX_REGISTRATION_BYTES = 16 << 10;
 const MAX_PART_LENGTH = 60;

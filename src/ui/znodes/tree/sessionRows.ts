@@ -6,7 +6,7 @@ import { LiveApplications } from '../../../services/health/check/liveApplication
 import { chrootOf } from '../../../zk/api/connectString';
 import { DEFAULT_CONCURRENCY } from '../../../zk/cache/znodeCache';
 import type { Session } from '../../../zk/sessions';
-import type { ValueAccess } from '../../shared/znodes/shortValue';
+import type { ValueAccess } from '../../shared/znodes/valueText';
 import { RowDetails, type DetailSources } from './rowDetails';
 import type { TreeSources } from './sources';
 

@@ -1,5 +1,5 @@
 import type { Services } from '../../shared/services';
-import type { ValueAccess } from '../../shared/znodes/shortValue';
+import type { ValueAccess } from '../../shared/znodes/valueText';
 import type { DescribeRingImpact } from '../../shared/znodes/znodeLocation';
 
 /** The data sources of the tree. */

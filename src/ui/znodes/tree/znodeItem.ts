@@ -7,9 +7,8 @@ import { readableName, shorten } from '../../../domain/znodes/displayName';
 import { parseSequence } from '../../../domain/znodes/names';
 import { baseName, isWithin, SYSTEM } from '../../../domain/znodes/path';
 import { isEphemeral, type ZnodeStat } from '../../../domain/znodes/stat';
-import { znodeUri } from '../../shared/znodes/uri';
-import { getZnodeOpenArgs } from '../../shared/znodes/znodeTab';
-import { describeBranch, type BranchState } from './branchState';
+import { getZnodeOpenArgs, znodeUri } from '../../shared/znodes/uri';
+import { describeBranch, type BranchState } from './branch';
 import { idOf, profileOf, type ZnodeNode } from './nodes';
 import type { RowDetail } from './rowDetails';
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { compileFilter } from '../../../../src/domain/znodes/filter';
+import { compileFilter } from '../../../../src/domain/znodes/wildcards';
 
 describe('compileFilter', () => {
   it.each([

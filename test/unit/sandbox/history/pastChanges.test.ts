@@ -9,7 +9,7 @@ import {
   SubtreeDeletions,
   zxidBefore,
 } from '../../../../src/sandbox/history/pastChanges';
-import { buildChangeRows } from '../../../../src/ui/znodes/history/changeRows';
+import { buildChangeRows } from '../../../../src/ui/znodes/history/historyRows';
 import { DATA_FOLDERS, readExpectedState, unpackDataFolder } from '../../../tools/dataFolders';
 
 describe.each(DATA_FOLDERS)('past changes in %s', (name) => {

@@ -3,11 +3,11 @@ import {
   isSameLink,
   type ConnectionProfile,
 } from '../../../../src/domain/znodes/connection/connection';
-import { locateFile } from '../../../../src/domain/znodes/connection/connectionFiles';
 import {
   parseProfiles,
   withProfile,
 } from '../../../../src/domain/znodes/connection/connectionsSetting';
+import { locateFile } from '../../../../src/domain/znodes/connection/connectionTls';
 import { clientOptions, describeIdentity } from '../../../../src/ui/connections/clientOptions';
 
 const base = { id: 'a', connectString: 'zk1:2181' };

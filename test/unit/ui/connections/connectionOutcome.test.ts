@@ -1,6 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { firstOutcome, type FirstOutcome } from '../../../../src/ui/connections/firstOutcome';
-import { TEST_LIMIT_MS, testConnection } from '../../../../src/ui/connections/testConnection';
+import {
+  firstOutcome,
+  TEST_LIMIT_MS,
+  testConnection,
+  type FirstOutcome,
+} from '../../../../src/ui/connections/testConnection';
 import type { ConnectionState } from '../../../../src/zk/api/client';
 import { ZkError } from '../../../../src/zk/api/errors';
 import { withDefaults } from '../../../../src/zk/engine/settings';

@@ -8,7 +8,7 @@ import { ConnectionStore } from '../../../../src/ui/connections/connectionStore'
 import { Recognizer } from '../../../../src/ui/connections/recognizer';
 import { Canceled } from '../../../../src/ui/shared/prompts/prompter';
 import { formatTargetName } from '../../../../src/ui/shared/znodes/target';
-import { confirmPlace } from '../../../../src/ui/znodes/edit/undoPlace';
+import { confirmPlace } from '../../../../src/ui/znodes/edit/undo';
 import { createNodeClient } from '../../../../src/zk/engine/nodeClient';
 import { Sessions } from '../../../../src/zk/sessions';
 import { ScriptedUser, type Answer } from '../../../fakes/scriptedUser';

@@ -2,8 +2,8 @@ import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { silentLogger } from '../../../../src/base/logger';
 import type { ZPath } from '../../../../src/domain/znodes/path';
 import { ZkError } from '../../../../src/zk/api/errors';
+import type { ZnodeChange } from '../../../../src/zk/cache/cacheEntries';
 import { ZnodeCache } from '../../../../src/zk/cache/znodeCache';
-import type { ZnodeChange } from '../../../../src/zk/cache/znodeChange';
 import { CONNECTED, FakeClient } from '../../../fakes/client';
 
 const path = (text: string): ZPath => text as ZPath;

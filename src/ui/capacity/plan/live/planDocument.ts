@@ -5,7 +5,7 @@ import { type PlanDocument, parsePlan } from '../../../../domain/capacity/plan/d
 import { parseFieldPath } from '../../../../domain/capacity/plan/paths';
 import { isProblems } from '../../../../domain/common/problem';
 import { PLAN_EDITOR } from '../../../shared/host/contributions';
-import { findColumnShowing } from '../../../shared/host/editorColumns';
+import { findColumnShowing } from '../../../shared/host/editors';
 import { createInputEdit } from '../../../shared/host/planEdit';
 import { plainText } from '../../../shared/text/plainText';
 

@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest';
 import {
   compactJson,
   formatJson,
+  formatXml,
   isOneLineJson,
-} from '../../../../../src/domain/znodes/values/formatJson';
-import { formatXml } from '../../../../../src/domain/znodes/values/formatXml';
+} from '../../../../../src/domain/znodes/values/prettyPrint';
 import { anyCharacter } from '../../../anyCharacter';
 
 describe('compactJson', () => {

@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { replaceMatches } from '../../../../../src/domain/znodes/values/replacement';
-import { compileSearch, findInText } from '../../../../../src/domain/znodes/values/search';
+import {
+  compileSearch,
+  findInText,
+  replaceMatches,
+} from '../../../../../src/domain/znodes/values/search';
 
 const TEXT = 'a=zk1:2181\r\nb=ZK2:2182,😀zk3';
 

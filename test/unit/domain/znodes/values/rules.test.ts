@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { matchesPath } from '../../../../../src/domain/znodes/values/glob';
 import { LAYER_KINDS } from '../../../../../src/domain/znodes/values/layers';
 import { findRule, parseRules } from '../../../../../src/domain/znodes/values/rules';
+import { matchesPath } from '../../../../../src/domain/znodes/wildcards';
 
 describe('matchesPath', () => {
   it.each([

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
-import { measure, type MeasuredSubtree } from '../../../../../src/services/znodes/subtree/measure';
+import { measure, type MeasuredSubtree } from '../../../../../src/services/znodes/subtree/sizes';
 
 const format = ({ path, bytes, children }: MeasuredSubtree): string =>
   `${path}=${bytes}${children.length > 0 ? `(${children.map(format).join(' ')})` : ''}`;

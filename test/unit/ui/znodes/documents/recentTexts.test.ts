@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { RecentTexts, type OnSave } from '../../../../../src/ui/znodes/documents/recentTexts';
+import { RecentTexts, type OnSave } from '../../../../../src/ui/znodes/documents/saveActions';
 
 const NOTHING: OnSave = {
   byteOrderMark: false,

@@ -3,7 +3,7 @@ import { OPEN_ACL, type AclEntry } from '../../../../../src/domain/znodes/acl';
 import type { ZPath } from '../../../../../src/domain/znodes/path';
 import type { ZnodeStat } from '../../../../../src/domain/znodes/stat';
 import { formatEncodedName } from '../../../../../src/domain/znodes/urlName';
-import { buildStatLine } from '../../../../../src/ui/znodes/documents/statLine';
+import { buildStatLine } from '../../../../../src/ui/znodes/documents/lensText';
 
 const STAT: ZnodeStat = {
   ...{ czxid: 1n, mzxid: 9n, pzxid: 1n, ctime: 0, mtime: 1_000_000, ephemeralOwner: 0n },

@@ -7,8 +7,12 @@ import type { ZPath } from '../../../../../src/domain/znodes/path';
 import { CreatedModes } from '../../../../../src/services/znodes/undo/journal';
 import { UndoFiles } from '../../../../../src/services/znodes/undo/undoFiles';
 import { Canceled } from '../../../../../src/ui/shared/prompts/prompter';
-import { copyInto, copyZnodes, type CopyContext } from '../../../../../src/ui/znodes/edit/copy';
-import type { CopyCommand } from '../../../../../src/ui/znodes/edit/copyQuestions';
+import {
+  copyInto,
+  copyZnodes,
+  type CopyCommand,
+  type CopyContext,
+} from '../../../../../src/ui/znodes/edit/copy';
 import { warnAboutInterruptedMove } from '../../../../../src/ui/znodes/edit/interruptedMoves';
 import { undoChange } from '../../../../../src/ui/znodes/edit/undo';
 import { ZnodeClipboard } from '../../../../../src/ui/znodes/edit/znodeClipboard';

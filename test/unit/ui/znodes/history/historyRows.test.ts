@@ -13,8 +13,11 @@ import {
   mergeRows,
   type HistoryRow,
 } from '../../../../../src/ui/znodes/history/historyRows';
-import { describeRow, type RowContext } from '../../../../../src/ui/znodes/history/rowText';
-import { RowValueReader } from '../../../../../src/ui/znodes/history/rowValues';
+import {
+  describeRow,
+  RowValueReader,
+  type RowContext,
+} from '../../../../../src/ui/znodes/history/rowText';
 
 const journaled = (time: number, kind: ChangeKind, ...paths: string[]): UndoEntry => ({
   ...{ id: String(time), time, kind, paths: paths as ZPath[], isOurs: true, isComplete: true },

@@ -1,8 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { parseError } from '../../../../../src/domain/applications/errorClues';
 import type { ZPath } from '../../../../../src/domain/znodes/path';
-import { searchForError, stripChroot } from '../../../../../src/ui/znodes/tree/errorSearch';
-import { describeNoFinding } from '../../../../../src/ui/znodes/tree/explanationText';
+import {
+  describeNoFinding,
+  searchForError,
+  stripChroot,
+} from '../../../../../src/ui/znodes/tree/errorSearch';
 import { ZnodeFinder } from '../../../../../src/ui/znodes/tree/znodeFinder';
 import { ZkError } from '../../../../../src/zk/api/errors';
 import { copyTree, loadIncidents } from '../../../domain/applications/incidents';

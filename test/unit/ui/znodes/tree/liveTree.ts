@@ -5,7 +5,7 @@ import { OPEN_ACL } from '../../../../../src/domain/znodes/acl';
 import type { ZPath } from '../../../../../src/domain/znodes/path';
 import { isEphemeral } from '../../../../../src/domain/znodes/stat';
 import { LiveFindings } from '../../../../../src/ui/shared/znodes/liveFindings';
-import type { ValueAccess } from '../../../../../src/ui/shared/znodes/shortValue';
+import type { ValueAccess } from '../../../../../src/ui/shared/znodes/valueText';
 import { Branch } from '../../../../../src/ui/znodes/tree/branch';
 import { SessionRows } from '../../../../../src/ui/znodes/tree/sessionRows';
 import { ZnodeCache } from '../../../../../src/zk/cache/znodeCache';

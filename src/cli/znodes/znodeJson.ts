@@ -1,5 +1,7 @@
+import { decodeUtf8 } from '../../domain/common/textCoding';
 import { formatSessionId, formatZxid } from '../../domain/znodes/format';
 import type { ZnodeStat } from '../../domain/znodes/stat';
+import { NULL_DATA } from '../../zk/wire/nullData';
 import { isoTime } from '../shared/output';
 
 /** Converts a stat for JSON. 64-bit IDs become hexadecimal strings, and times ISO 8601. */
@@ -18,4 +20,13 @@ export function statJson(stat: ZnodeStat) {
     dataLength,
     numChildren,
   };
+}
+
+/**
+ * Returns the JSON fields for a znode's value: `data` if it is UTF-8 text or null, which ZooKeeper
+ * distinguishes from empty, and otherwise `dataBase64`.
+ */
+export function dataJson(bytes: Uint8Array): { data: string | null } | { dataBase64: string } {
+  const data = bytes === NULL_DATA ? null : decodeUtf8(bytes);
+  return data === undefined ? { dataBase64: Buffer.from(bytes).toString('base64') } : { data };
 }

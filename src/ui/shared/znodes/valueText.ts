@@ -1,0 +1,61 @@
+import * as l10n from '@vscode/l10n';
+import { decodeUtf8, encodeUtf8 } from '../../../domain/common/textCoding';
+import type { ConnectionProfile } from '../../../domain/znodes/connection/connection';
+import { displayName, shorten } from '../../../domain/znodes/displayName';
+import { formatHexDump } from '../../../domain/znodes/hex';
+import { decodeText } from '../../../domain/znodes/text';
+import { decodeValue } from '../../../domain/znodes/values/decode';
+import type { DecodeRule } from '../../../domain/znodes/values/rules';
+import { isSecretText } from '../../../domain/znodes/values/secrets';
+import { zlibCodecs } from '../../../services/znodes/subtree/zlibCodecs';
+
+/**
+ * A larger value opens as a preview. This is ZooKeeper's default `jute.maxbuffer`, so only
+ * decompressed values and servers with a higher limit exceed it.
+ */
+export const PREVIEW_BYTES = 1024 * 1024;
+
+/** Renders a value for a document: as decoded text, or as a full hex dump if it is binary. */
+export function toReadableValue(
+  path: string,
+  data: Uint8Array,
+  rules: readonly DecodeRule[],
+): { readonly form: 'text' | 'binary'; readonly bytes: Uint8Array } {
+  const { form, bytes } = decodeValue(path, data, rules, zlibCodecs);
+  return form === 'text' ? { form, bytes } : { form, bytes: encodeUtf8(formatHexDump(bytes)) };
+}
+
+/** A longer value would be cut off in a row. */
+export const MAX_SHORT_BYTES = 64;
+
+/** Returns undefined unless the value is one short line of text that doesn't look like a secret. */
+export function formatShortValue(data: Uint8Array): string | undefined {
+  if (data.length > MAX_SHORT_BYTES) return undefined;
+  const text = decodeText(data)?.replace(/\r?\n$/, '');
+  return !text || text.includes('\n') || isSecretText(text) ? undefined : displayName(text);
+}
+
+/**
+ * How much of a value a row may show: nothing, only addresses and the state that application modules
+ * parse, or short values too.
+ */
+export type ValueAccess = 'none' | 'addresses' | 'values';
+
+/** A data folder counts as production, because it may be a copy of production data. */
+export function getValueAccess(
+  profile: ConnectionProfile | undefined,
+  setting: string,
+): ValueAccess {
+  if (setting === 'never' || !profile) return 'none';
+  const { production, origin } = profile;
+  return setting === 'always' || !(production || origin === 'dataFolder') ? 'values' : 'addresses';
+}
+
+const MAX_CHARACTERS = 60;
+
+/** Returns a one-line excerpt of a value, for identifying it in a list. */
+export function formatExcerpt(data: Uint8Array): string {
+  const text = decodeUtf8(data)?.replace(/\s+/g, ' ').trim();
+  if (text === undefined || text.includes('\0')) return l10n.t('binary data');
+  return text === '' ? l10n.t('no text') : shorten(text, MAX_CHARACTERS);
+}
