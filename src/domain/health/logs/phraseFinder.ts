@@ -7,6 +7,8 @@ export class PhraseFinder {
   private readonly columns = new Uint8Array(0x10000);
   private readonly width: number;
   private readonly next: Uint16Array;
+  /** Like `next`, but with the offset of each state's row, inverted if a phrase ends there. */
+  private readonly rows: Int32Array;
   /** The indexes of the phrases that end in each state. */
   private readonly ends: (number[] | undefined)[] = [undefined];
 
@@ -22,16 +24,21 @@ export class PhraseFinder {
     this.next = new Uint16Array((all.length + 1) * this.width);
     for (const [index, phrase] of phrases.entries()) this.insert(phrase, index);
     this.linkSuffixes();
+    const { width, ends } = this;
+    this.rows = Int32Array.from(this.next.subarray(0, ends.length * width), (state) =>
+      ends[state] ? ~(state * width) : state * width,
+    );
   }
 
   /** Calls `onFound` with the index of a phrase each time that it occurs. */
   find(text: string, onFound: (phrase: number) => void): void {
-    const { columns, width, next, ends } = this;
-    let state = 0;
+    const { columns, width, rows, ends } = this;
+    let row = 0;
     for (let at = 0; at < text.length; at++) {
-      state = next[state * width + (columns[text.charCodeAt(at)] ?? 0)] ?? 0;
-      const found = ends[state];
-      if (found !== undefined) for (const phrase of found) onFound(phrase);
+      row = rows[row + (columns[text.charCodeAt(at)] ?? 0)] ?? 0;
+      if (row >= 0) continue;
+      row = ~row;
+      for (const phrase of ends[row / width] ?? []) onFound(phrase);
     }
   }
 
