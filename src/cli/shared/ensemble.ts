@@ -15,7 +15,7 @@ import { parsePath, ROOT, type ZPath } from '../../domain/znodes/path';
 import { validateZnodePath } from '../../domain/znodes/pathProblemText';
 import type { ConfigReader } from '../../services/health/monitor/members';
 import { EnsembleSampler } from '../../services/health/monitor/sampler';
-import { findFollowers } from '../../services/znodes/subtree/followers';
+import { findReadServer } from '../../services/znodes/subtree/followers';
 import { DEFAULT_ADMIN_PORT } from '../../zk/admin/adminServer';
 import { CAUTIOUS_PER_SECOND, MAX_PER_SECOND } from '../../zk/api/adaptiveRate';
 import type { ZkClient } from '../../zk/api/client';
@@ -264,16 +264,11 @@ export async function withClient<T>(
   const { connectString, address, route, link } = ensemble;
   if (exposesCredentials(link, address))
     printError(l10n.t('warning: credentials are used without TLS'));
-  const followers = await findFollowers(address, route);
-  const open = (servers: string) => openClient({ connectString: servers, ...link }, ensemble);
-  const client = await open(followers ?? connectString).catch((error: unknown) => {
-    // The leader may accept credentials that the followers reject.
-    if (followers === undefined || classifyError(error).code !== 'authFailed') throw error;
-    return open(connectString);
-  });
+  const found = address.hosts.length > 1 ? await findReadServer(address.hosts, route) : undefined;
+  const client = await openClient({ connectString, firstServer: found?.server, ...link }, ensemble);
   try {
     // A follower may lag behind recent writes.
-    if (followers !== undefined) await client.sync(ROOT);
+    if (found) await client.sync(ROOT);
     await learnIdentity(client, ensemble.saved, route);
     return await task(client);
   } catch (error) {

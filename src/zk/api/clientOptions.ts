@@ -62,6 +62,8 @@ export interface ClientOptions {
    * on a larger request, so the client sends none.
    */
   readonly maxBuffer?: number;
+  /** The server of the connect string to try first. By default, it is chosen at random. */
+  readonly firstServer?: HostPort | undefined;
   /**
    * Returns more servers of the same ensemble for the session to move to, and may change over time.
    * The user didn't name them, so they don't get the `credentials`.

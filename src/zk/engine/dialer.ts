@@ -4,6 +4,7 @@ import * as l10n from '@vscode/l10n';
 import { codeOf } from '../../base/assert';
 import { abortable } from '../../base/async';
 import { UserError } from '../../base/userError';
+import { findServer, SILENT_MS } from '../admin/findServer';
 import { sendFourLetterWord } from '../admin/fourLetterWords';
 import type { SignIn } from '../api/clientOptions';
 import type { ConnectFailure, PlainFailureKind } from '../api/connectFailure';
@@ -25,11 +26,18 @@ const MAX_BACKOFF_FRACTION = 1 / 6;
 /** How long to cache the diagnosis of why a server closes connections. */
 const DIAGNOSIS_TTL_MS = 30_000;
 
+/** Ends an attempt on a silent server, because another one has answered. It is not a failure. */
+export class Skipped extends Error {}
+
 /** Chooses the next server, waits between attempts, and opens connections. */
 export class Dialer {
   /** The number of attempts since the last stable connection. */
   failures = 0;
   private readonly hosts: HostProvider;
+  /** Runs while the current attempt has had no answer. */
+  private silence: ReturnType<typeof setTimeout> | undefined;
+  /** Only once per outage, so that a slow server gets its turn if the quick ones refuse us. */
+  private maySkip = true;
   private readonly budget = new DialBudget();
   private readonly reasons = new Map<string, { reason: ConnectFailure; at: number }>();
 
@@ -38,6 +46,7 @@ export class Dialer {
     private readonly stop: AbortSignal,
   ) {
     this.hosts = new HostProvider(settings.hosts, Math.random, settings.otherServers);
+    if (settings.firstServer) this.hosts.prefer(settings.firstServer);
   }
 
   next(): HostPort {
@@ -48,10 +57,12 @@ export class Dialer {
    * Waits out the backoff and connects. Returns the socket and the SASL function to run on it, if
    * any.
    * @param remainingMs how long the session can survive without a connection
+   * @param skip aborted with `Skipped` if only other servers answer before `endSilence` is called
    */
   async open(
     host: HostPort,
     remainingMs: number,
+    skip: AbortController,
   ): Promise<{ socket: Socket; signIn: SignIn | undefined }> {
     const backoff = backoffMs(this.failures, this.hosts.size, remainingMs * MAX_BACKOFF_FRACTION);
     const pause = Math.max(backoff, this.budget.waitMs(performance.now()));
@@ -60,13 +71,23 @@ export class Dialer {
     const preparing = prepareSignIn(this.settings.sasl, host.host, stepTimeoutMs(this.settings));
     const signIn = await abortable(preparing, this.stop);
     this.budget.spend(this.attemptCost, performance.now());
+    if (this.maySkip && this.settings.hosts.length > 1)
+      this.silence = setTimeout(() => void this.skipIfSilent(host, skip), SILENT_MS);
     try {
-      return { socket: await dial(host, this.dialOptions(this.stop)), signIn };
+      const signal = AbortSignal.any([this.stop, skip.signal]);
+      return { socket: await dial(host, this.dialOptions(signal)), signIn };
     } catch (error) {
+      skip.signal.throwIfAborted();
       // A refused connection puts no load on a server, so don't let it delay resuming the session.
       if (codeOf(error) === 'ECONNREFUSED') this.refundAttempt();
       throw error;
     }
+  }
+
+  /** Records that the server has answered, or that the attempt is over. */
+  endSilence(): void {
+    clearTimeout(this.silence);
+    this.silence = undefined;
   }
 
   /**
@@ -95,7 +116,9 @@ export class Dialer {
 
   /** Records how long a usable connection lasted, and resets the backoff if it was stable. */
   recordUptime(ms: number): void {
-    if (ms >= STABLE_MS) this.failures = 0;
+    if (ms < STABLE_MS) return;
+    this.failures = 0;
+    this.maySkip = true;
   }
 
   /** Disconnects from a read-only server as soon as a read-write server is found. */
@@ -111,6 +134,19 @@ export class Dialer {
       },
       () => {},
     );
+  }
+
+  /** Unlike racing the handshakes, asking for the servers' roles opens no spare sessions. */
+  private async skipIfSilent(host: HostPort, skip: AbortController): Promise<void> {
+    const { silence } = this;
+    const options = this.dialOptions(this.stop);
+    const servers = [...new Set([host, ...this.settings.hosts])];
+    const found = await findServer(servers, options, ({ server }) => server === host);
+    if (!found || found.server === host || silence !== this.silence) return;
+    this.maySkip = false;
+    this.failures--;
+    this.hosts.prefer(found.server);
+    skip.abort(new Skipped());
   }
 
   /** The budget cost of one attempt, such that a full round of servers costs 1. */
@@ -173,19 +209,8 @@ async function searchReadWrite(
     const host = hosts[attempt % hosts.length];
     const wait = Math.min(FIRST_WAIT_MS * 2 ** Math.min(attempt, 16), MAXIMUM_WAIT_MS);
     await sleep(wait, undefined, { signal: options.signal });
-    if (host && (await isReadWrite(host, options))) return host;
+    if (host && (await findServer([host], options))) return host;
   }
-}
-
-/**
- * Uses `srvr`, which is always whitelisted. `isro` is only whitelisted on servers with read-only
- * mode enabled.
- */
-function isReadWrite({ host, port }: HostPort, options: DialOptions): Promise<boolean> {
-  return sendFourLetterWord(host, port, 'srvr', options).then(
-    (text) => /^Mode: (?!read-only)/m.test(text),
-    () => false,
-  );
 }
 
 const PROBE_TIMEOUT_MS = 2_000;

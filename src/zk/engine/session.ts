@@ -12,7 +12,7 @@ import { classifyFailure, HandshakeRefused } from '../transport/classifyFailure'
 import type { JuteReader } from '../wire/juteReader';
 import { OpCode } from '../wire/protocol';
 import { Capabilities } from './capabilities';
-import { Dialer } from './dialer';
+import { Dialer, Skipped } from './dialer';
 import type { ConnectReply } from './handshake';
 import { SessionIdentity } from './identity';
 import { Link, type LinkOwner } from './link';
@@ -187,6 +187,7 @@ export class ZkSession implements LinkOwner {
   }
 
   onHandshake(link: Link, reply: ConnectReply): void {
+    this.dialer.endSilence();
     if (this.final) return;
     const mayHaveExpired = this.identity.mayHaveExpired(performance.now());
     const outcome = this.identity.applyHandshake(link.connectRequest, reply);
@@ -240,6 +241,7 @@ export class ZkSession implements LinkOwner {
       const host = this.dialer.next();
       const cause = await this.attempt(host);
       if (this.final) return;
+      if (cause instanceof Skipped) continue;
       this.settings.logger.debug(`${formatHost(host)}: ${cause.message}`);
       const [rejection] = this.rejections.values();
       if (rejection) {
@@ -262,17 +264,21 @@ export class ZkSession implements LinkOwner {
   private async attempt(host: HostPort): Promise<Error> {
     try {
       const { exists, timeoutMs } = this.identity;
-      const { socket, signIn } = await this.dialer.open(host, exists ? timeoutMs : Infinity);
+      const skip = new AbortController();
+      const { socket, signIn } = await this.dialer.open(host, exists ? timeoutMs : Infinity, skip);
       this.signIn = signIn;
       const connectRequest = this.identity.createConnectRequest();
       const link = new Link(socket, formatHost(host), this, this.settings, connectRequest);
       this.link = link;
+      skip.signal.addEventListener('abort', () => link.connection.close(new Skipped()));
       if (this.final) link.connection.close(this.final);
       const cause = await link.ended;
       this.onEnded(link);
       return cause;
     } catch (error) {
       return asError(error);
+    } finally {
+      this.dialer.endSilence();
     }
   }
 

@@ -24,7 +24,8 @@ export interface SessionSettings {
   readonly addressMap: Readonly<Record<string, string>> | undefined;
   /** The maximum request size in bytes. */
   readonly maxBuffer: number;
-  /** See `ClientOptions` for these two. */
+  /** See `ClientOptions` for these three. */
+  readonly firstServer: HostPort | undefined;
   readonly otherServers: () => readonly HostPort[];
   readonly outlastsOutages: boolean;
   readonly logger: Logger;
@@ -54,6 +55,7 @@ export function withDefaults(
     allowReadOnly: given.allowReadOnly ?? false,
     addressMap: given.addressMap,
     maxBuffer: given.maxBuffer ?? DEFAULT_MAX_BUFFER,
+    firstServer: given.firstServer,
     otherServers: given.otherServers ?? (() => []),
     outlastsOutages: given.outlastsOutages ?? false,
     logger: given.logger ?? silentLogger,

@@ -1,4 +1,4 @@
-import type { HostPort } from '../api/connectString';
+import { formatHost, type HostPort } from '../api/connectString';
 
 /**
  * Maximum jitter between attempts within a round, to spread out clients that disconnected together.
@@ -13,7 +13,6 @@ const MAXIMUM_BACKOFF_MS = 8_000;
 export class HostProvider {
   private readonly hosts: HostPort[];
   private position = 0;
-  private preferred: HostPort | undefined;
 
   /** @param others returns the servers to try after `hosts` in each round */
   constructor(
@@ -29,17 +28,16 @@ export class HostProvider {
   }
 
   next(): HostPort {
-    const { preferred } = this;
-    this.preferred = undefined;
     const all = [...this.hosts, ...this.others()];
     const inTurn = all[this.position++ % all.length];
     if (inTurn === undefined) throw new Error('a session without hosts');
-    return preferred ?? inTurn;
+    return inTurn;
   }
 
-  /** Makes the next call to `next` return `host`. */
+  /** Continues the cycle at `host`, which is one of `hosts`. */
   prefer(host: HostPort): void {
-    this.preferred = host;
+    const index = this.hosts.findIndex((other) => formatHost(other) === formatHost(host));
+    this.position = Math.max(0, index);
   }
 }
 

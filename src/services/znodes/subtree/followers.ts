@@ -1,34 +1,25 @@
 import { isProblems } from '../../../domain/common/problem';
 import { ROOT } from '../../../domain/znodes/path';
-import { sendFourLetterWord } from '../../../zk/admin/fourLetterWords';
+import { findServer } from '../../../zk/admin/findServer';
 import type { ServerCommandOptions } from '../../../zk/admin/serverExchange';
 import type { ZkReader } from '../../../zk/api/client';
-import { formatHost, parseConnectString, type ConnectString } from '../../../zk/api/connectString';
+import { formatHost, parseConnectString, type HostPort } from '../../../zk/api/connectString';
 import type { ReadSession } from '../../../zk/sessions';
 
 /** Timeout for the `srvr` request that reveals a server's role. */
 const ROLE_TIMEOUT_MS = 1_000;
 
+const isFollower = ({ mode }: { readonly mode: string }): boolean =>
+  mode === 'follower' || mode === 'observer';
+
 /**
- * Returns a connect string with only the followers and observers, so that bulk reads don't slow
- * down the leader, which handles all writes. Undefined for a single server, or if no follower is
- * found.
+ * Returns the first follower or observer that answers, so that bulk reads don't slow down the
+ * leader, which handles all writes. Failing that, it returns any server that answers.
  */
-export async function findFollowers(
-  { hosts, chroot }: ConnectString,
+export const findReadServer = (
+  hosts: readonly HostPort[],
   route: Pick<ServerCommandOptions, 'tls' | 'addressMap'>,
-): Promise<string | undefined> {
-  if (hosts.length < 2) return undefined;
-  const roles = hosts.map(({ host, port }) =>
-    sendFourLetterWord(host, port, 'srvr', { ...route, timeoutMs: ROLE_TIMEOUT_MS }).then(
-      (text) => /^Mode: (follower|observer)/m.test(text),
-      () => false,
-    ),
-  );
-  const isFollower = await Promise.all(roles);
-  const followers = hosts.filter((_, index) => isFollower[index]);
-  return followers.length > 0 ? followers.map(formatHost).join(',') + chroot : undefined;
-}
+) => findServer(hosts, { ...route, timeoutMs: ROLE_TIMEOUT_MS }, isFollower);
 
 /**
  * Runs a bulk read on a follower, using a temporary session if this one is connected to the leader.
@@ -39,16 +30,19 @@ export async function withFollowerReader<T>(
   read: (client: ZkReader) => Promise<T>,
 ): Promise<T> {
   const address = parseConnectString(options.connectString);
-  const followers = isProblems(address) ? undefined : await findFollowers(address, options);
   const { state } = client;
-  const canStay = state.kind !== 'connected' || followers?.split(/[,/]/).includes(state.server);
-  if (followers === undefined || canStay) return read(client);
-  const other = createExtraClient(followers);
+  if (isProblems(address) || address.hosts.length < 2 || state.kind !== 'connected')
+    return read(client);
+  const own = address.hosts.filter((host) => formatHost(host) === state.server);
+  const isOnLeader = (await findReadServer(own, options))?.mode === 'leader';
+  const found = isOnLeader && (await findReadServer(address.hosts, options));
+  if (!found || !isFollower(found)) return read(client);
+  const other = createExtraClient(formatHost(found.server) + address.chroot);
   const closing = client.onDidChangeState(({ kind }) => {
     if (kind === 'closed') void other.close();
   });
   try {
-    // If the followers are unreachable or at their connection limit, fall back to the leader.
+    // If the follower is unreachable or at its connection limit, fall back to the leader.
     const isConnected = await other.connect().then(
       () => true,
       () => false,

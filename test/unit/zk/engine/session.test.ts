@@ -72,15 +72,14 @@ describe('reconnect backoff and host selection', () => {
     expect(backoffMs(3_000, 3, 1_000, high)).toBeLessThanOrEqual(1_000);
   });
 
-  test('cycles through all servers, and returns a preferred server once', () => {
+  test('cycles through all servers, and continues at a preferred server', () => {
     const all = ['a', 'b', 'c'].map((host) => ({ host, port: 1 }));
     const hosts = new HostProvider(all);
     const first = [hosts.next(), hosts.next(), hosts.next()];
     expect(new Set(first)).toEqual(new Set(all));
     expect(hosts.next()).toBe(first[0]);
-    hosts.prefer({ host: 'x', port: 2 });
-    expect(hosts.next()).toEqual({ host: 'x', port: 2 });
-    expect(all).toContain(hosts.next());
+    hosts.prefer({ host: first[2]?.host ?? '', port: 1 });
+    expect([hosts.next(), hosts.next(), hosts.next()]).toEqual([first[2], first[0], first[1]]);
   });
 });
 
