@@ -5,8 +5,8 @@ import { ZkError } from './errors';
  * How fast a bulk operation may run. A transaction of 100 operations counts as 100.
  *
  * - a number: at most this many operations per second
- * - `adaptive`: reads follow the server's latency (`AdaptiveRate`); writes run at 1,000 per second
- * - `cautious`: like `adaptive`, but reads never exceed 1,000 per second either
+ * - `adaptive`: follows the server's latency (`AdaptiveRate`), and charges each operation its `COST`
+ * - `cautious`: like `adaptive`, but never more than 1,000 operations per second
  * - undefined: unlimited
  */
 export type RateLimit = number | 'adaptive' | 'cautious' | undefined;
@@ -22,6 +22,13 @@ export interface RateLimiterOptions {
 
 /** A class of requests with similar server cost, so their latencies are comparable. */
 export type Lane = 'list' | 'read' | 'write' | 'batch';
+
+/**
+ * What an operation is charged, in znodes of a multi-read. A request of its own costs the server
+ * about 15 times as much as one of those. Charging 5 keeps another client's write latency within
+ * the target of `test/bench/bulk.bench.ts`, and lets a health check finish on large applications.
+ */
+const COST: Record<Lane, number> = { batch: 1, read: 5, list: 5, write: 20 };
 
 const INITIAL_LIMIT = 8;
 const MIN_LIMIT = 2;
@@ -51,14 +58,13 @@ export class RateLimiter {
   private readonly waiting: (() => void)[] = [];
   private readonly now: () => number;
   private readonly perSecond: RateLimit;
-  private readonly reads: AdaptiveRate;
+  private reads: AdaptiveRate;
   /** Aborting prevents new tasks from starting. */
   readonly signal: AbortSignal | undefined;
   private running = 0;
   private limit = INITIAL_LIMIT;
   private readonly lanes = new Map<Lane, { bestMs: number; count: number; totalMs: number }>();
-  private budgetMs = BURST_MS;
-  private filledAt: number;
+  private bucket: { budgetMs: number; filledAt: number };
   private timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(options: RateLimiterOptions = {}) {
@@ -68,7 +74,7 @@ export class RateLimiter {
     const maxReads = this.perSecond === 'adaptive' ? MAX_PER_SECOND : CAUTIOUS_PER_SECOND;
     this.reads = new AdaptiveRate(maxReads);
     this.signal = options.signal;
-    this.filledAt = this.now();
+    this.bucket = { budgetMs: BURST_MS, filledAt: this.now() };
     this.signal?.addEventListener('abort', () => this.wakeAll(), { once: true });
   }
 
@@ -133,9 +139,18 @@ export class RateLimiter {
     return results;
   }
 
+  /** Returns a limiter that shares this one's rate but not its slots, so tasks here may wait for it. */
+  nested(): RateLimiter {
+    const { perSecond, now, signal } = this;
+    const other = new RateLimiter({ perSecond, now, ...(signal && { signal }) });
+    other.reads = this.reads;
+    other.bucket = this.bucket;
+    return other;
+  }
+
   /** Charges for extra reads that a task did not declare, which delays later tasks. */
   charge(steps: number): void {
-    this.spend('read', steps);
+    this.spend('batch', steps);
   }
 
   /** Waits for a free slot and acquires it. */
@@ -150,9 +165,12 @@ export class RateLimiter {
   }
 
   private spend(lane: Lane, steps: number): void {
-    const isCapped = lane === 'write' && typeof this.perSecond === 'string';
-    const perSecond = isCapped ? CAUTIOUS_PER_SECOND : this.readsPerSecond;
-    if (perSecond !== undefined) this.budgetMs -= (steps * 1_000) / perSecond;
+    const rate = this.readsPerSecond;
+    if (rate === undefined) return;
+    // A server that keeps up can take the cautious rate in any lane.
+    const weighted = Math.max(rate / COST[lane], Math.min(rate, CAUTIOUS_PER_SECOND));
+    const perSecond = typeof this.perSecond === 'string' ? weighted : rate;
+    this.bucket.budgetMs -= (steps * 1_000) / perSecond;
   }
 
   private async execute<T>(task: () => Promise<T>, lane: Lane): Promise<T> {
@@ -182,12 +200,12 @@ export class RateLimiter {
   private canStart(): boolean {
     if (this.running >= this.inFlightLimit) return false;
     if (this.perSecond === undefined) return true;
-    const now = this.now();
-    this.budgetMs = Math.min(BURST_MS, this.budgetMs + now - this.filledAt);
-    this.filledAt = now;
-    if (this.budgetMs > 0) return true;
+    const [{ bucket }, now] = [this, this.now()];
+    bucket.budgetMs = Math.min(BURST_MS, bucket.budgetMs + now - bucket.filledAt);
+    bucket.filledAt = now;
+    if (bucket.budgetMs > 0) return true;
     // A large task can overdraw the bucket. Wait for it to refill before starting the next task.
-    const waitMs = Math.floor(1 - this.budgetMs);
+    const waitMs = Math.floor(1 - bucket.budgetMs);
     this.timer ??= setTimeout(() => {
       this.timer = undefined;
       this.wake();

@@ -5,7 +5,7 @@ import { findHazards } from '../../../domain/applications/guards';
 import { displayName } from '../../../domain/znodes/displayName';
 import type { ZPath } from '../../../domain/znodes/path';
 import type { ZkReader } from '../../../zk/api/client';
-import { RateLimiter } from '../../../zk/api/rateLimiter';
+import type { RateLimiter } from '../../../zk/api/rateLimiter';
 import { GuardEvidence, WriteIndex, type GuardedWrites } from './evidence';
 import { toStop, UnexpectedState } from './stop';
 
@@ -106,10 +106,10 @@ const MS_PER_FACT = 10;
  */
 export function recheckBeforeWrites(
   { hazards, evidence, judge, reachedAt }: GuardVerdict,
-  signal: AbortSignal | undefined,
+  writeLimiter: RateLimiter,
 ): () => Promise<void> {
-  // The writes wait inside their own rate limiter, so sharing it could deadlock.
-  const rateLimiter = new RateLimiter({ ...(signal && { signal }) });
+  // The writes wait inside their rate limiter, so sharing its slots could deadlock.
+  const rateLimiter = writeLimiter.nested();
   const isFew = evidence.size <= FEW_FACTS;
   const intervalMs =
     isFew && hazards.length > 0 ? 0 : Math.max(RECHECK_MS, evidence.size * MS_PER_FACT);

@@ -152,7 +152,7 @@ export async function commitChange<Outcome extends WriteCounts>(
   const undo = await openJournal(review);
   const outcome = await plan.apply(changes, {
     client,
-    writer: writer.withCheck(recheckBeforeWrites(review.verdict, rateLimiter.signal)),
+    writer: writer.withCheck(recheckBeforeWrites(review.verdict, rateLimiter)),
     rateLimiter,
     onProgress,
     undo: review.isJournaled ? undo : undefined,

@@ -42,6 +42,8 @@ describe('the adaptive read rate', () => {
     ['a server on another continent', 1_000, 'adaptive', [200]],
     ['a server that is saturated from the start', 500, 'adaptive', [500]],
     ['a server that barely responds', 200, 'adaptive', [2_000]],
+    ['reads that take a request each', 4_000, 'adaptive', [1], 'read'],
+    ['such reads on production', 1_000, 'cautious', [1], 'read'],
     ['writes', 1_000, 'adaptive', [1], 'write'],
     ['production', 1_000, 'cautious', [1]],
     ['saturated production', 500, 'cautious', [500]],

@@ -78,6 +78,16 @@ describe('RateLimiter', () => {
     await all;
   });
 
+  it('charges the tasks of a nested limiter to the same rate, without waiting for a slot', async () => {
+    const rateLimiter = new RateLimiter({ perSecond: 100, now });
+    const nested = rateLimiter.nested();
+    const server = new SlowServer(() => 200);
+    void rateLimiter.forEach(times(10_000), () => nested.run(server.ask, 'read', 9), 'write');
+    await vi.advanceTimersByTimeAsync(10_000);
+    expect(server.answered).toBeGreaterThan(90);
+    expect(server.answered).toBeLessThan(105);
+  });
+
   it('defaults to 1,000 operations per second', async () => {
     const rateLimiter = new RateLimiter({ now });
     const server = new SlowServer(() => 1);
