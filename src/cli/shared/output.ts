@@ -54,6 +54,7 @@ export const getOutputError = (): NodeJS.ErrnoException | undefined => outputErr
 
 /** Resolves once stdout has taken the data or failed. With `mayBuffer`, as soon as there is room. */
 function send(content: string | Uint8Array, mayBuffer: boolean): Promise<void> {
+  void flush();
   if (outputError) return Promise.resolve();
   reported.hasOutput ||= content.length > 0;
   if (process.stdout.isTTY) progress.erase();
@@ -69,12 +70,26 @@ function send(content: string | Uint8Array, mayBuffer: boolean): Promise<void> {
   });
 }
 
+/** Text for a file or a pipe, which shares one system call per turn of the event loop. */
+let pending = '';
+const MAX_PENDING = 16 * 1024;
+
+async function flush(): Promise<void> {
+  const text = pending;
+  pending = '';
+  if (text !== '') await send(text, true);
+}
+
 /**
  * Writes a piece of streamed output to stdout, with backpressure.
  * @throws OutputClosed if the reader has closed the pipe, which ends the command quietly
  */
 export async function print(text: string): Promise<void> {
-  await send(text, true);
+  const { isTTY, writableNeedDrain } = process.stdout;
+  if (pending === '') setImmediate(() => void flush());
+  pending += text;
+  reported.hasOutput ||= text !== '';
+  if (isTTY || writableNeedDrain || pending.length >= MAX_PENDING) await flush();
   if (outputError) throw new OutputClosed();
 }
 
@@ -89,6 +104,7 @@ export const write = (content: string | Uint8Array): Promise<void> => send(conte
 
 /** Prints an error, a warning or a note to stderr, as a single line. */
 export function printError(message: string): void {
+  void flush();
   progress.erase();
   reported.messages = [...reported.messages, message].slice(-MAX_MESSAGES);
   process.stderr.write(`zkw: ${escapeBidi(singleLine(message.replace(/\s+/g, ' ')))}\n`);

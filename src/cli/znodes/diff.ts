@@ -23,6 +23,9 @@ import { UnreadableReporter } from './subtreeReading';
 type Source = { readonly file: string } | { readonly connection: string; readonly path: ZPath };
 type Tree = AsyncIterable<TreeZnode>;
 
+/** A larger file is parsed twice, to check it and to compare it, so that memory stays bounded. */
+const KEPT_BYTES = 128 * 1024 * 1024;
+
 const USAGE = '(<connection> <path> | <file>) (<connection> <path> | <file>)';
 
 export const command = defineCommand({
@@ -106,7 +109,7 @@ async function withTree(
   unreadable: UnreadableReporter,
   task: (tree: Tree) => Promise<void>,
 ): Promise<void> {
-  if ('file' in source) return task((await openTree(source.file)).znodes());
+  if ('file' in source) return task((await openTree(source.file, KEPT_BYTES)).znodes());
   await withEnsemble(source.connection, values, (client, ensemble) => {
     const options = {
       rateLimiter: createRateLimiter(ensemble),

@@ -3,7 +3,7 @@ import { formatSessionId } from '../../domain/znodes/format';
 import { sortNames } from '../../domain/znodes/names';
 import { baseName, childPath, lineage, type ZPath } from '../../domain/znodes/path';
 import { isEphemeral, type ZnodeStat } from '../../domain/znodes/stat';
-import { readTree } from '../../services/znodes/subtree/readTree';
+import { readTreeInBatches } from '../../services/znodes/subtree/readTree';
 import type { ZkReader } from '../../zk/api/client';
 import type { RateLimiter } from '../../zk/api/rateLimiter';
 import { defineCommand, EXIT, JSON_LINES_OPTION, UsageError } from '../shared/command';
@@ -91,13 +91,16 @@ async function printTree(client: ZkReader, start: ZPath, listing: Listing): Prom
   // The total is known only for a whole subtree.
   if (maxDepth === Infinity) await startReading(client, start);
   else progress.start(l10n.t('Reading znodes'));
-  for await (const znode of readTree(client, start, { rateLimiter, selectChildren })) {
-    const { path, depth, stat, error } = znode;
-    progress.add(1);
-    if (depth === 0 && error && !recursive) throw error;
-    if (depth === 0 && long && !json && process.stdout.isTTY) await print(formatHeader());
-    if (depth > 0 || recursive) await print(formatRow(path, stat, listing));
-    if (error && depth < maxDepth) unreadable.listen(ensemble)(path, error);
+  for await (const batch of readTreeInBatches(client, start, { rateLimiter, selectChildren })) {
+    progress.add(batch.length);
+    let rows = '';
+    for (const { path, depth, stat, error } of batch) {
+      if (depth === 0 && error && !recursive) throw error;
+      if (depth === 0 && long && !json && process.stdout.isTTY) rows += formatHeader();
+      if (depth > 0 || recursive) rows += formatRow(path, stat, listing);
+      if (error && depth < maxDepth) unreadable.listen(ensemble)(path, error);
+    }
+    await print(rows);
   }
   return unreadable.code;
 }

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { countZnodes } from '../../services/znodes/changes/changeText';
-import { readTree } from '../../services/znodes/subtree/readTree';
+import { readTreeInBatches } from '../../services/znodes/subtree/readTree';
 import { sizes, type SubtreeSize } from '../../services/znodes/subtree/sizes';
 import { defineCommand, JSON_LINES_OPTION, UsageError } from '../shared/command';
 import {
@@ -39,9 +39,10 @@ export const command = defineCommand({
       const rateLimiter = createRateLimiter(ensemble);
       await startReading(client, top);
       const unreadable = new UnreadableReporter();
-      const tree = readTree(client, top, { rateLimiter, onClosed: unreadable.listen(ensemble) });
+      const onClosed = unreadable.listen(ensemble);
+      const tree = readTreeInBatches(client, top, { rateLimiter, onClosed });
       const found: SubtreeSize[] = [];
-      for await (const size of sizes(withProgress(tree), depth)) found.push(size);
+      for await (const finished of sizes(withProgress(tree), depth)) found.push(...finished);
       found.sort((a, b) => b.bytes - a.bytes || b.znodes - a.znodes || (a.path < b.path ? -1 : 1));
       for (const { znodes, bytes, path } of found.slice(0, max)) {
         await (values.json
@@ -54,10 +55,10 @@ export const command = defineCommand({
   },
 });
 
-async function* withProgress<T>(znodes: AsyncIterable<T>): AsyncGenerator<T> {
-  for await (const znode of znodes) {
-    progress.add(1);
-    yield znode;
+async function* withProgress<T>(batches: AsyncIterable<T[]>): AsyncGenerator<T[]> {
+  for await (const batch of batches) {
+    progress.add(batch.length);
+    yield batch;
   }
 }
 

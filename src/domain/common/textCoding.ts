@@ -23,6 +23,9 @@ export function strictDecoder(label: string): Decoder {
   return new TextDecoder(label, { fatal: true, ignoreBOM: true });
 }
 
+/** Creating a decoder costs more than decoding a typical value. */
+const UTF8 = strictDecoder('utf-8');
+
 /** Decodes UTF-8, keeping any byte order mark. Returns undefined if the bytes are invalid. */
 export function decodeUtf8(bytes: Uint8Array): string | undefined {
   return decodeAs('utf-8', bytes);
@@ -34,7 +37,7 @@ export function decodeUtf8(bytes: Uint8Array): string | undefined {
  */
 export function decodeAs(label: string, bytes: Uint8Array): string | undefined {
   try {
-    return strictDecoder(label).decode(bytes);
+    return (label === 'utf-8' ? UTF8 : strictDecoder(label)).decode(bytes);
   } catch {
     return undefined;
   }

@@ -13,7 +13,7 @@ import {
 } from '../../../src/services/znodes/subtree/difference';
 import { exportTree } from '../../../src/services/znodes/subtree/exportTree';
 import { liveTree } from '../../../src/services/znodes/subtree/openTree';
-import { parseTree } from '../../../src/services/znodes/subtree/treeFile';
+import { openTreeFile } from '../../../src/services/znodes/subtree/treeFile';
 import type { CreateMode, ZkClient } from '../../../src/zk/api/client';
 import { NULL_DATA } from '../../../src/zk/wire/nullData';
 import { effort, seedFrom } from '../../tools/long';
@@ -57,12 +57,7 @@ async function exported(top: ZPath): Promise<string> {
 async function imported(text: string, top: ZPath): Promise<ApplyOutcome> {
   const { client } = editing;
   const rateLimiter = editing.rateLimiter();
-  const saved = {
-    znodes: () => parseTree(() => textOf(text)),
-    deletes: [],
-    isComplete: true,
-    mayBeTruncated: false,
-  };
+  const saved = { ...(await openTreeFile(() => textOf(text))), deletes: [], mayBeTruncated: false };
   const found = await compareSaved(saved, client, {
     top,
     rateLimiter,
@@ -163,7 +158,7 @@ test('reports exact counts if the server is killed midway, and can be run again'
   const second = await imported(text, top);
   expect(second).toMatchObject({ refused: [], stop: undefined });
   expect(await editing.tree('/killed')).toHaveLength(1_501);
-  const saved: AsyncIterable<TreeZnode> = parseTree(() => textOf(text));
+  const saved = (await openTreeFile(() => textOf(text))).znodes();
   const live = liveTree(client, top, { rateLimiter: editing.rateLimiter() });
   for await (const difference of differences(saved, live)) expect(difference).toBeUndefined();
 });

@@ -16,7 +16,7 @@ import {
   type TextMatch,
 } from '../../../domain/znodes/values/search';
 import type { ZkReader } from '../../../zk/api/client';
-import { readTree, type FoundZnode, type ReadTreeOptions } from './readTree';
+import { readTreeInBatches, type FoundZnode, type ReadTreeOptions } from './readTree';
 import { zlibCodecs } from './zlibCodecs';
 
 /** A znode that matches a search. */
@@ -40,9 +40,6 @@ export interface FindOptions extends Pick<ReadTreeOptions, 'rateLimiter' | 'onCl
   /** @param znodes the number of znodes searched since the last call */
   readonly onProgress?: (znodes: number) => void;
 }
-
-const ZNODES_PER_BATCH = 100;
-const BYTES_PER_BATCH = 1024 * 1024;
 
 /**
  * Searches a subtree in tree order. Rejects with a `SyntaxError` if the query is an invalid regular
@@ -73,32 +70,17 @@ export async function* findZnodes(
     if (inName.length + inValue.length === 0) return [];
     return [{ znode, inName, inValue, isPercentEncoded: inValue.length > exact.length, value }];
   };
-  const isExcluded = (path: ZPath): boolean => matchesGlobList(path, exclude);
-  const tree = readTree(client, start, {
+  const tree = readTreeInBatches(client, start, {
     rateLimiter,
     data: where !== 'names',
-    isExcluded,
+    ...(exclude !== '' && { isExcluded: (path) => matchesGlobList(path, exclude) }),
     onClosed,
   });
-  for await (const group of inBatches(tree)) {
+  for await (const group of tree) {
     const search = (): ZnodeMatches[] => group.filter(isIncluded).flatMap(find);
     yield* query.isRegex ? withRegexTimeout(search) : search();
     onProgress?.(group.length);
   }
-}
-
-async function* inBatches(znodes: AsyncIterable<FoundZnode>): AsyncGenerator<FoundZnode[]> {
-  let group: FoundZnode[] = [];
-  let bytes = 0;
-  for await (const znode of znodes) {
-    group.push(znode);
-    bytes += znode.data?.length ?? 0;
-    if (group.length < ZNODES_PER_BATCH && bytes < BYTES_PER_BATCH) continue;
-    yield group;
-    group = [];
-    bytes = 0;
-  }
-  yield group;
 }
 
 const TIMEOUT_MS = 1_000;

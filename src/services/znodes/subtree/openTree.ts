@@ -17,7 +17,7 @@ import { isForeign, readForeignText, unsupportedFormat } from './foreignFiles';
 import { openFolder } from './readFolder';
 import { readTree, type ReadTreeOptions } from './readTree';
 import { openSourceFile, readAll, readStart } from './sourceFile';
-import { validateTreeFile, parseTree } from './treeFile';
+import { openTreeFile } from './treeFile';
 
 export interface LiveTreeOptions extends Pick<ReadTreeOptions, 'rateLimiter' | 'onClosed'> {
   /** Called for each znode. */
@@ -71,11 +71,12 @@ export interface SavedTree {
 /**
  * Opens a file, a pipe or a folder and checks all of it. Rejects if it is empty, truncated, undecodable or
  * in an unsupported format. Later, `znodes` rejects if the source no longer has what was checked.
+ * @param keptBytes see `openTreeFile`
  */
-export async function openTree(path: string): Promise<SavedTree> {
+export async function openTree(path: string, keptBytes = 0): Promise<SavedTree> {
   const isFolder = (await stat(path)).isDirectory();
   try {
-    const { isEmpty, ...tree } = await (isFolder ? openFolder(path) : openFile(path));
+    const { isEmpty, ...tree } = await (isFolder ? openFolder(path) : openFile(path, keptBytes));
     if (!isEmpty) return { deletes: [], mayBeTruncated: !isFolder && !tree.isComplete, ...tree };
     throw new UserError(l10n.t('It contains no znodes. Check that the export succeeded.'));
   } catch (cause) {
@@ -84,7 +85,7 @@ export async function openTree(path: string): Promise<SavedTree> {
   }
 }
 
-async function openFile(path: string) {
+async function openFile(path: string, keptBytes: number) {
   const file = await openSourceFile(path);
   const start = decodeTextFileLeniently(await readStart(file));
   if (start.startsWith('PK\u0003\u0004')) {
@@ -97,7 +98,5 @@ async function openFile(path: string) {
     const stream = (): AsyncIterable<TreeZnode> => Readable.from(znodes);
     return { znodes: stream, deletes, isComplete: false, isEmpty: znodes.length === 0 };
   }
-  const text = () => decodeTextStream(file());
-  const { isSorted, ...checked } = await validateTreeFile(text);
-  return { ...checked, znodes: () => parseTree(text, isSorted) };
+  return openTreeFile(() => decodeTextStream(file()), keptBytes);
 }

@@ -1,3 +1,4 @@
+import { asError } from '../../../base/assert';
 import { sumOf } from '../../../domain/common/arithmetic';
 import type { AclEntry } from '../../../domain/znodes/acl';
 import { sortNames } from '../../../domain/znodes/names';
@@ -42,11 +43,16 @@ export interface ReadTreeOptions {
   readonly onClosed?: ((path: ZPath, error: ZkError) => void) | undefined;
 }
 
-/** A server applies no writes while it handles a read, so keep each request small. */
-const ZNODES_PER_REQUEST = 100;
+/**
+ * A server applies no writes while it handles a read, so keep each request small. Even if all values
+ * turn out to have 1 MiB, the reply stays below the client's limit of 64 MiB.
+ */
+const ZNODES_PER_REQUEST = 60;
 const BYTES_PER_REQUEST = 256 * 1024;
 /** The number of siblings to read first, to estimate the size of the rest. */
 const FIRST_SIBLINGS = 8;
+/** The estimate follows about this many of the latest znodes. */
+const RECENT_ZNODES = 100;
 /**
  * If values aren't requested, znodes larger than this are read individually, to avoid fetching
  * their data.
@@ -55,33 +61,44 @@ const LARGE_BYTES = 1_024;
 /** The rate limiter counts this many bytes of data as one extra operation. */
 const BYTES_PER_STEP = 4_096;
 const MAX_REQUESTS_IN_FLIGHT = 8;
+/** Another client's write can queue behind this many getACL requests. */
+const ACLS_PER_BURST = 10;
 /** Read-ahead limits. */
 const ZNODES_AHEAD = 4_000;
 const BYTES_AHEAD = 8 * 1024 * 1024;
+/** Limits the work that a consumer does for one batch. */
+const BYTES_PER_BATCH = 1024 * 1024;
 
 /**
- * Yields every znode of a subtree in preorder, with siblings sorted by `sortNames`. Reads ahead in
- * batches of about 100 if the server supports multi-read, but buffers only a few thousand znodes.
- * Znodes that are deleted during the traversal are skipped. Rejects if `start` doesn't exist, the
- * connection fails or the rate limiter's signal aborts.
+ * Yields every znode of a subtree in preorder, with siblings sorted by `sortNames`, in batches of
+ * those that have arrived. Uses multi-read if the server supports it, and reads only a few thousand
+ * znodes ahead. Znodes that are deleted during the traversal are skipped. Rejects if `start` doesn't
+ * exist, the connection fails or the rate limiter's signal aborts.
  */
+export async function* readTreeInBatches(
+  client: TreeReader,
+  start: ZPath,
+  options: ReadTreeOptions,
+): AsyncGenerator<FoundZnode[]> {
+  const traversal = new TreeTraversal(client, start, options);
+  try {
+    for (let batch; (batch = await traversal.next());) yield batch;
+  } finally {
+    traversal.stop();
+  }
+}
+
+/** Like `readTreeInBatches`, but simpler to consume, at the cost of a few promises per znode. */
 export async function* readTree(
   client: TreeReader,
   start: ZPath,
   options: ReadTreeOptions,
 ): AsyncGenerator<FoundZnode> {
-  const traversal = new TreeTraversal(client, start, options);
-  try {
-    for (;;) {
-      const next = traversal.next();
-      if (!next) return;
-      const found = await next;
-      options.rateLimiter.signal?.throwIfAborted(); // don't drain the read-ahead buffer after an abort
-      if (found?.error) options.onClosed?.(found.path, found.error);
-      if (found) yield found;
+  for await (const batch of readTreeInBatches(client, start, options)) {
+    for (const found of batch) {
+      options.rateLimiter.signal?.throwIfAborted();
+      yield found;
     }
-  } finally {
-    traversal.stop();
   }
 }
 
@@ -92,34 +109,23 @@ type Item = Visit | Siblings;
 
 class Visit {
   next: Item | undefined;
-  settle!: (found: FoundZnode | undefined) => void;
-  fail!: (error: unknown) => void;
-  readonly done = new Promise<FoundZnode | undefined>((resolve, reject) => {
-    this.settle = resolve;
-    this.fail = reject;
-  });
+  outcome: FoundZnode | 'deleted' | Error | undefined;
 
   constructor(
     readonly path: ZPath,
     readonly depth: number,
     readonly siblings: Siblings,
-  ) {
-    this.done.catch(() => undefined); // the error is thrown later, when `done` is awaited
-  }
+  ) {}
 }
 
-/** The running average size of the values read so far. */
+/** The moving average of the value sizes. */
 class MeanDataSize {
+  value: number | undefined;
   private count = 0;
-  private bytes = 0;
-
-  get value(): number | undefined {
-    return this.count === 0 ? undefined : this.bytes / this.count;
-  }
 
   add(bytes: number): void {
-    this.count++;
-    this.bytes += bytes;
+    const { value = 0 } = this;
+    this.value = value + (bytes - value) / Math.min(++this.count, RECENT_ZNODES);
   }
 }
 
@@ -169,6 +175,7 @@ class TreeTraversal {
   private bytesAhead = 0;
   private isStopped = false;
   private hasBulkReads = true;
+  private onRead: (() => void) | undefined;
   private readonly levels: MeanDataSize[] = [];
 
   constructor(
@@ -179,21 +186,31 @@ class TreeTraversal {
     this.head = new Siblings(undefined, [start], 0, this.levelAt(0));
   }
 
-  /**
-   * Returns a promise for the next znode, or undefined at the end. The promise resolves with
-   * undefined if the znode was deleted.
-   */
-  next(): Promise<FoundZnode | undefined> | undefined {
-    while (this.head instanceof Siblings && this.head.remaining === 0) this.head = this.head.next;
+  /** Waits for the znode that is due next, and returns the batch that it starts, if there is one. */
+  async next(): Promise<FoundZnode[] | undefined> {
+    const batch: FoundZnode[] = [];
+    let bytes = 0;
+    while (this.head && bytes < BYTES_PER_BATCH) {
+      const { head } = this;
+      if (head instanceof Siblings && head.remaining === 0) this.head = head.next;
+      else if (head instanceof Visit && head.outcome && !(head.outcome instanceof Error)) {
+        this.head = head.next;
+        this.ahead--;
+        if (head.outcome === 'deleted') continue;
+        bytes += head.outcome.data?.length ?? 0;
+        batch.push(head.outcome);
+      } else if (batch.length > 0) break;
+      else if (head instanceof Visit && head.outcome instanceof Error) throw head.outcome;
+      else {
+        this.fill();
+        await new Promise<void>((resume) => (this.onRead = resume));
+      }
+    }
+    this.options.rateLimiter.signal?.throwIfAborted(); // don't drain the buffer after an abort
+    this.bytesAhead -= bytes;
     this.fill();
-    const { head } = this;
-    if (!(head instanceof Visit)) return undefined;
-    return head.done.then((found) => {
-      this.head = head.next;
-      this.ahead--;
-      this.bytesAhead -= found?.data?.length ?? 0;
-      return found;
-    });
+    for (const { path, error } of batch) if (error) this.options.onClosed?.(path, error);
+    return batch.length > 0 ? batch : undefined;
   }
 
   stop(): void {
@@ -204,7 +221,7 @@ class TreeTraversal {
   private fill(): void {
     while (!this.isStopped) {
       const hasRoom = this.ahead < ZNODES_AHEAD && this.bytesAhead < BYTES_AHEAD;
-      const isDue = this.head instanceof Siblings;
+      const isDue = this.head instanceof Siblings && this.head.remaining > 0;
       if (!isDue && !(hasRoom && this.inFlight < MAX_REQUESTS_IN_FLIGHT)) return;
       const batch = this.take();
       if (batch.length === 0) return;
@@ -212,6 +229,7 @@ class TreeTraversal {
       this.ahead += batch.length;
       void this.read(batch).finally(() => {
         this.inFlight--;
+        this.onRead?.();
         this.fill();
       });
     }
@@ -252,7 +270,7 @@ class TreeTraversal {
       const unread = isBulk ? await this.readInBulk(batch) : batch;
       await this.options.rateLimiter.forEach(unread, (visit) => this.readSingly(visit), 'list');
     } catch (error) {
-      for (const visit of batch) visit.fail(error);
+      for (const visit of batch) visit.outcome ??= asError(error);
     }
   }
 
@@ -260,20 +278,15 @@ class TreeTraversal {
   private async readInBulk(batch: readonly Visit[]): Promise<readonly Visit[]> {
     const replies = await this.readMany(batch, 'getData');
     if (!replies) return batch;
-    const results = new Map(batch.map((visit, index) => [visit, replies[index]]));
-    const parents = batch.filter((visit) => {
-      const result = results.get(visit);
+    const parents = batch.filter((_, index) => {
+      const result = replies[index];
       return result?.type === 'data' && result.stat.numChildren > 0;
     });
     const lists = parents.length > 0 ? await this.readMany(parents, 'getChildren') : undefined;
     const names = new Map(parents.map((visit, index) => [visit, lists?.[index]]));
-    // getACL can't be batched, but pipelining the requests saves most of the overhead.
-    const readAcls = () => Promise.allSettled(batch.map(({ path }) => this.readAcl(path)));
-    const acls = this.options.acl
-      ? await this.options.rateLimiter.run(readAcls, 'batch', batch.length)
-      : [];
+    const acls = this.options.acl ? await this.readAcls(batch) : [];
     return batch.filter((visit, index) => {
-      const result = results.get(visit);
+      const result = replies[index];
       const list = names.get(visit);
       if (result?.type !== 'data' || (names.has(visit) && list?.type !== 'children')) return true;
       const acl = acls[index];
@@ -289,6 +302,17 @@ class TreeTraversal {
       });
       return false;
     });
+  }
+
+  /** getACL can't be batched, but pipelining a few requests saves most of the overhead. */
+  private async readAcls(batch: readonly Visit[]) {
+    const groups = [];
+    for (let at = 0; at < batch.length; at += ACLS_PER_BURST) {
+      const group = batch.slice(at, at + ACLS_PER_BURST);
+      const read = () => Promise.allSettled(group.map(({ path }) => this.readAcl(path)));
+      groups.push(this.options.rateLimiter.run(read, 'read', group.length));
+    }
+    return (await Promise.all(groups)).flat();
   }
 
   /** Returns undefined if the server doesn't support multi-read. */
@@ -361,7 +385,7 @@ class TreeTraversal {
     }
     const data = this.options.data ? found.data : undefined;
     this.bytesAhead += data?.length ?? 0;
-    visit.settle({ ...found, path, depth, data });
+    visit.outcome = { path, depth, stat: found.stat, data, acl: found.acl, error: found.error };
   }
 
   /** Undefined only if it is denied, so that a deleted znode never looks like a protected one. */
@@ -377,5 +401,5 @@ class TreeTraversal {
 
 function skipDeleted(visit: Visit): void {
   visit.siblings.recordSize(0);
-  visit.settle(undefined);
+  visit.outcome = 'deleted';
 }

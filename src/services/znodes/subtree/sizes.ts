@@ -19,22 +19,27 @@ export interface SubtreeSize {
 type Sum = { -readonly [K in keyof SubtreeSize]: SubtreeSize[K] };
 
 /**
- * Sums up the subtrees of a traversal, yielding children before their parents.
+ * Sums up the subtrees of a traversal. For each batch, it yields those that are finished, children
+ * before their parents.
  * @param depth the deepest level to yield; 0 yields only the root
  * @param ancestors receives the running totals of the unfinished subtrees, indexed by depth
  */
 export async function* sizes(
-  znodes: AsyncIterable<FoundZnode>,
+  batches: AsyncIterable<readonly FoundZnode[]>,
   depth = Infinity,
   ancestors: Sum[] = [],
-): AsyncGenerator<SubtreeSize> {
-  for await (const found of znodes) {
-    yield* ancestors.splice(found.depth).reverse();
-    const own = sizeOf(found);
-    for (const above of ancestors) add(above, own);
-    if (found.depth <= depth) ancestors.push(own);
+): AsyncGenerator<SubtreeSize[]> {
+  for await (const batch of batches) {
+    const finished: SubtreeSize[] = [];
+    for (const found of batch) {
+      if (found.depth < ancestors.length) finished.push(...ancestors.splice(found.depth).reverse());
+      const own = sizeOf(found);
+      for (const above of ancestors) add(above, own);
+      if (found.depth <= depth) ancestors.push(own);
+    }
+    yield finished;
   }
-  yield* ancestors.reverse();
+  yield ancestors.splice(0).reverse();
 }
 
 function sizeOf({ path, depth, stat }: FoundZnode): Sum {
@@ -69,10 +74,10 @@ const MAX_CHILDREN = 60;
 
 /**
  * Computes subtree sizes from a traversal. Memory use doesn't grow with the number of znodes.
- * @param onProgress called after each znode, with a function that computes the sizes so far
+ * @param onProgress called after each batch, with a function that computes the sizes so far
  */
 export async function measure(
-  znodes: AsyncIterable<FoundZnode>,
+  batches: AsyncIterable<readonly FoundZnode[]>,
   onProgress?: (partial: () => MeasuredSubtree | undefined) => void,
 ): Promise<MeasuredSubtree | undefined> {
   const below: MeasuredSubtree[][] = [];
@@ -84,19 +89,16 @@ export async function measure(
     const last = partial(depth + 1);
     return { ...size, children: largest([...(below[depth + 1] ?? []), ...(last ? [last] : [])]) };
   };
-  async function* reported(): AsyncGenerator<FoundZnode> {
-    for await (const found of znodes) {
-      yield found;
-      onProgress?.(partial);
+  for await (const finished of sizes(batches, Infinity, unfinished)) {
+    for (const size of finished) {
+      const children = largest(below[size.depth + 1] ?? []);
+      below[size.depth + 1] = [];
+      top = { ...size, children };
+      const siblings = (below[size.depth] ??= []);
+      siblings.push(top);
+      if (siblings.length > 20 * MAX_CHILDREN) below[size.depth] = largest(siblings);
     }
-  }
-  for await (const size of sizes(reported(), Infinity, unfinished)) {
-    const children = largest(below[size.depth + 1] ?? []);
-    below[size.depth + 1] = [];
-    top = { ...size, children };
-    const siblings = (below[size.depth] ??= []);
-    siblings.push(top);
-    if (siblings.length > 20 * MAX_CHILDREN) below[size.depth] = largest(siblings);
+    if (unfinished.length > 0) onProgress?.(partial);
   }
   return top;
 }

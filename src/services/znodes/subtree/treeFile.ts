@@ -35,6 +35,8 @@ const BATCH_ENTRIES = 200;
 const BATCH_CHARACTERS = 256 * 1024;
 /** Far more than any znode: servers accept 1 MB by default. */
 const MAX_ENTRY_CHARACTERS = 128 * 1024 * 1024;
+/** About the memory that a parsed entry takes, besides its path and value. */
+const BYTES_PER_ENTRY = 400;
 /** How many times longer YAML aliases may make a batch. */
 const MAX_EXPANSION = 10;
 
@@ -79,40 +81,41 @@ function toYamlValue(data: Uint8Array): string | null | Uint8Array {
 /** Starts a pass over the text of a file. */
 type OpenText = () => AsyncIterable<string>;
 
-/** Checks a whole file, and rejects if it is truncated or has an invalid entry. */
-export async function validateTreeFile(
-  open: OpenText,
-): Promise<{ isComplete: boolean; isEmpty: boolean; isSorted: boolean }> {
+/**
+ * Checks a whole exported or handwritten file, and rejects if it is truncated or has an invalid entry.
+ * `znodes` yields its entries in tree order, with the parents that it leaves out.
+ * @param keptBytes if the entries fit into this much memory, `znodes` doesn't parse the file again
+ */
+export async function openTreeFile(open: OpenText, keptBytes = 0) {
   // Check this first, because truncation also causes syntax errors.
   const isComplete = await checkCompleteness(splitLines(open()));
+  let kept: TreeZnode[] | undefined = [];
+  let [bytes, isSorted] = [0, true];
   let last: ZPath | undefined;
-  for await (const { path } of readEntries(open())) {
-    if (last !== undefined && compareInTree(last, path) >= 0) {
-      await sortEntries(open());
-      return { isComplete, isEmpty: false, isSorted: false };
+  for await (const entry of readEntries(open())) {
+    isSorted &&= last === undefined || compareInTree(last, entry.path) < 0;
+    last = entry.path;
+    bytes += BYTES_PER_ENTRY + entry.path.length + (entry.data?.length ?? 0);
+    if (bytes > keptBytes) kept = undefined;
+    kept?.push(entry);
+  }
+  const read = () => kept ?? readEntries(open());
+  if (!isSorted) await sortEntries(read()); // rejects duplicates
+  async function* znodes(): AsyncGenerator<TreeZnode> {
+    const ancestors = new Ancestors();
+    for await (const entry of isSorted ? read() : await sortEntries(read())) {
+      for (const parent of ancestors.fillIn(entry.path)) yield parent;
+      const acl = entry.data && (entry.acl ?? ancestors.advanceTo(entry.path));
+      ancestors.push(entry.path, acl);
+      yield { ...entry, acl };
     }
-    last = path;
   }
-  return { isComplete, isEmpty: last === undefined, isSorted: true };
+  return { isComplete, isEmpty: last === undefined, znodes };
 }
 
-/**
- * Reads an exported or handwritten file, in tree order and with the parents that it leaves out.
- * @param isSorted from `validateTreeFile`; other files are sorted in memory
- */
-export async function* parseTree(open: OpenText, isSorted = false): AsyncGenerator<TreeZnode> {
-  const ancestors = new Ancestors();
-  for await (const entry of isSorted ? readEntries(open()) : await sortEntries(open())) {
-    yield* ancestors.fillIn(entry.path);
-    const acl = entry.data && (entry.acl ?? ancestors.advanceTo(entry.path));
-    ancestors.push(entry.path, acl);
-    yield { ...entry, acl };
-  }
-}
-
-async function sortEntries(text: AsyncIterable<string>): Promise<TreeZnode[]> {
+async function sortEntries(unsorted: AsyncIterable<TreeZnode> | TreeZnode[]): Promise<TreeZnode[]> {
   const entries: TreeZnode[] = [];
-  for await (const entry of readEntries(text)) entries.push(entry);
+  for await (const entry of unsorted) entries.push(entry);
   entries.sort((a, b) => compareInTree(a.path, b.path));
   const duplicate = entries.find(({ path }, index) => entries[index + 1]?.path === path);
   if (duplicate) throw new UserError(l10n.t('{0} appears twice', duplicate.path));

@@ -8,7 +8,7 @@ import type { FromSizesPage, SizeNode, ToSizesPage } from '../../../protocol/siz
 import { countZnodes } from '../../../services/znodes/changes/changeText';
 import { countSubtree } from '../../../services/znodes/subtree/countSubtree';
 import { withFollowerReader } from '../../../services/znodes/subtree/followers';
-import { readTree, type FoundZnode } from '../../../services/znodes/subtree/readTree';
+import { readTreeInBatches, type FoundZnode } from '../../../services/znodes/subtree/readTree';
 import { measure, type MeasuredSubtree } from '../../../services/znodes/subtree/sizes';
 import type { ZkReader } from '../../../zk/api/client';
 import { RateLimiter } from '../../../zk/api/rateLimiter';
@@ -113,9 +113,9 @@ class SizesPage {
       reporter.schedule();
     };
     const rateLimiter = new RateLimiter({ perSecond: this.services.perSecond(target), signal });
-    async function* untilStopped(client: ZkReader): AsyncGenerator<FoundZnode> {
+    async function* untilStopped(client: ZkReader): AsyncGenerator<FoundZnode[]> {
       try {
-        yield* readTree(client, path, { rateLimiter });
+        yield* readTreeInBatches(client, path, { rateLimiter });
       } catch (error) {
         if (!signal.aborted) throw error;
       }

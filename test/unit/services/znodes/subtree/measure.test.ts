@@ -5,11 +5,11 @@ import { measure, type MeasuredSubtree } from '../../../../../src/services/znode
 const format = ({ path, bytes, children }: MeasuredSubtree): string =>
   `${path}=${bytes}${children.length > 0 ? `(${children.map(format).join(' ')})` : ''}`;
 
-it('reports the sizes so far after each znode, including unfinished subtrees', async () => {
+it('reports the sizes so far after each batch, including unfinished subtrees', async () => {
   const znodes = Object.entries({ '/t': 1, '/t/a': 2, '/t/a/x': 4, '/t/b': 8, '/t/b/y': 16 }).map(
     ([path, dataLength]) => {
       const stat = { dataLength, ephemeralOwner: 0n };
-      return { path, depth: path.split('/').length - 2, stat };
+      return [{ path, depth: path.split('/').length - 2, stat }];
     },
   );
   const partials: (MeasuredSubtree | undefined)[] = [];

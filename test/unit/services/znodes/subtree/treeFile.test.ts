@@ -7,7 +7,7 @@ import { OPEN_ACL } from '../../../../../src/domain/znodes/acl';
 import { compareInTree } from '../../../../../src/domain/znodes/names';
 import { parsePath, ROOT } from '../../../../../src/domain/znodes/path';
 import type { TreeZnode } from '../../../../../src/services/znodes/subtree/difference';
-import { formatTree, parseTree } from '../../../../../src/services/znodes/subtree/treeFile';
+import { formatTree, openTreeFile } from '../../../../../src/services/znodes/subtree/treeFile';
 import { NULL_DATA } from '../../../../../src/zk/wire/nullData';
 import { effort } from '../../../../tools/long';
 import { anyCharacter } from '../../../anyCharacter';
@@ -24,11 +24,24 @@ async function read(text: string, step = text.length + 1): Promise<TreeZnode[]> 
     text.slice(i * step, (i + 1) * step),
   );
   const found: TreeZnode[] = [];
-  for await (const entry of parseTree(() => stream(chunks))) found.push(entry);
+  for await (const entry of (await openTreeFile(() => stream(chunks))).znodes()) found.push(entry);
   return found;
 }
 
 describe('the YAML export format', () => {
+  it.each([
+    ['does not parse a file again if its entries fit in memory', 10_000, 0],
+    ['parses a larger file again', 500, 1],
+  ])('%s', async (_, keptBytes, expected) => {
+    let passes = 0;
+    const open = () => (passes++, stream(['/b: two\n/a: one\n']));
+    const { znodes } = await openTreeFile(open, keptBytes);
+    passes = 0;
+    const paths = [];
+    for await (const { path } of znodes()) paths.push(path);
+    expect([paths, passes]).toEqual([['/', '/a', '/b'], expected]);
+  });
+
   it('formats text, binary, null and empty values, and only ACLs that differ from the parent’s', async () => {
     const text = await write([
       znode('/', NULL_DATA),
