@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * `node writeLatency.mjs <connect-string> <path>`: writes to a znode every 10 ms, and prints each
+ * `node writeLatency.mjs <connect-string> <path>`: writes to a znode every 2 ms, and prints each
  * latency in ms. It is a separate process, so that the benchmark's own work can't delay it.
  */
 
@@ -15,5 +15,5 @@ for (;;) {
   const error = await new Promise((done) => client.setData(path, Buffer.alloc(200), done));
   if (error) throw error;
   console.log(performance.now() - start);
-  await sleep(10);
+  await sleep(2);
 }

@@ -1,0 +1,98 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { setPriority } from 'node:os';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { closeAll, connected } from '../integration/engineSupport';
+import { program } from '../integration/zkwProcess';
+import { startStandalone, type ZkServer } from '../tools/zookeeper/server.mjs';
+import { createZnodes, type Znode } from './createZnodes';
+import { inTurns, quantile, record } from './measure';
+import { runNode } from './runNode';
+
+const CHILDREN = 1_000;
+const ZNODES = 1 + 200 * (1 + CHILDREN);
+let server: ZkServer;
+
+function* tree(top: string, folders: number): Generator<Znode> {
+  yield [top];
+  for (let folder = 0; folder < folders; folder++) {
+    yield [`${top}/topic${folder}`];
+    for (let child = 0; child < CHILDREN; child++)
+      yield [`${top}/topic${folder}/part_${child}`, `id=${folder}.${child} `.padEnd(100, 'x')];
+  }
+}
+
+beforeAll(async () => {
+  server = await startStandalone({ heap: '1g', tickTime: 2000 });
+  const { client } = await connected(server.connectString);
+  await createZnodes(client, [
+    ...tree('/large', 200),
+    ...tree('/medium', 8),
+    ...tree('/small', 3),
+    ['/written'],
+  ]);
+});
+
+afterAll(async () => {
+  await closeAll();
+  await server.stop();
+});
+
+it('reads 200,000 znodes', async () => {
+  const { connectString } = server;
+  const cost =
+    (expected: string, ...args: string[]) =>
+    async () => {
+      const { stdout, cpuMicroseconds } = await runNode(args);
+      expect(stdout.includes(expected), expected).toBe(true);
+      return cpuMicroseconds / ZNODES;
+    };
+  const zkw = [connectString, '/large', '--rate', 'unlimited'];
+  const last = '/large/topic199/part_999';
+  const port = connectString.split(':')[1] ?? '';
+  const { theirs, ...commands } = await inTurns(3, {
+    theirs: cost(last, join(import.meta.dirname, 'bareSocket.mjs'), port, '/large'),
+    'ls -R': cost(last, program, 'ls', '-R', ...zkw),
+    find: cost(last, program, 'find', '--text', 'id=199.999', ...zkw),
+    sizes: cost(`${ZNODES}\t`, program, 'sizes', ...zkw),
+  });
+  for (const [name, ours] of Object.entries(commands)) {
+    const against = 'a bare socket';
+    record({ what: `zkw ${name}`, unit: 'µs CPU/znode', ours, against, theirs, target: 4 });
+  }
+});
+
+it('leaves room for another client’s writes at the default rate', async () => {
+  const { connectString } = server;
+  const script = join(import.meta.dirname, 'writeLatency.mjs');
+  const writer = spawn(process.execPath, [script, connectString, '/written']);
+  onTestFinished(() => void writer.kill());
+  const latencies: number[] = [];
+  const lines = createInterface(writer.stdout).on('line', (ms) => latencies.push(Number(ms)));
+  await once(lines, 'line');
+  const p99 = (task: () => Promise<unknown>) => async () => {
+    latencies.length = 0;
+    await task();
+    return quantile(latencies, 0.99);
+  };
+  const zkw = async (...args: string[]): Promise<void> => {
+    const child = spawn(process.execPath, [program, ...args], { stdio: 'ignore' });
+    // It would usually run on another machine, and not compete for the server's cores.
+    setPriority(child.pid ?? NaN, 19);
+    expect(await once(child, 'exit')).toEqual([0, null]);
+  };
+  let copies = 0;
+  const tasks = {
+    theirs: p99(() => sleep(4_000)),
+    export: p99(() => zkw('export', connectString, '/medium')),
+    cp: p99(() => zkw('cp', connectString, '/small', `/copy${copies++}`)),
+  };
+  const { theirs, ...commands } = await inTurns(3, tasks);
+  for (const [name, ours] of Object.entries(commands)) {
+    const what = `Another client’s writes during zkw ${name}`;
+    record({ what, unit: 'ms, p99', ours, against: 'the idle server', theirs, target: 2 });
+  }
+});

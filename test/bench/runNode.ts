@@ -1,0 +1,20 @@
+import { spawn } from 'node:child_process';
+import { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+
+const PRINT_USAGE =
+  'data:text/javascript,process.on("exit",()=>console.error(JSON.stringify(process.resourceUsage())))';
+
+/** Runs Node.js. Returns its output and its CPU time, which other processes hardly affect. */
+export async function runNode(args: readonly string[], input: readonly Buffer[] = []) {
+  const child = spawn(process.execPath, ['--import', PRINT_USAGE, ...args]);
+  const [stdout, stderr] = await Promise.all([
+    text(child.stdout),
+    text(child.stderr),
+    pipeline(Readable.from(input), child.stdin),
+  ]);
+  // Anything else on stderr is an error, and fails here.
+  const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(stderr) as NodeJS.ResourceUsage;
+  return { stdout, cpuMicroseconds: userCPUTime + systemCPUTime, peakMB: maxRSS / 1000 };
+}
