@@ -69,7 +69,7 @@ export function decideStep(input: DecisionInput): RolloutDecision {
   const unsupported = findUnsupported(model);
   if (unsupported !== undefined) return { kind: 'unknown', reasons: [unsupported] };
   if (model.disagreements.some(({ kind }) => kind !== 'lists' || startable)) {
-    const { status, evidence } = judge(samples)['one-ensemble'].claim;
+    const { status, evidence } = judgeClaims(input)['one-ensemble'].claim;
     const details = status === 'violated' ? [evidence] : [];
     return {
       kind: 'unsafe',
@@ -78,7 +78,7 @@ export function decideStep(input: DecisionInput): RolloutDecision {
   }
   if (goal.membership.length === 0)
     return (
-      objectTo(judge(samples)) ?? { kind: 'unknown', reasons: [unknownMembers(model).evidence] }
+      objectTo(judgeClaims(input)) ?? { kind: 'unknown', reasons: [unknownMembers(model).evidence] }
     );
   const next = nextStep(state, goal);
   const step = next.kind === 'step' ? next.step : undefined;
@@ -88,14 +88,14 @@ export function decideStep(input: DecisionInput): RolloutDecision {
     const advice = label
       ? [l10n.t('Server {0} serves other data, so it must be stopped first.', label)]
       : [];
-    return { kind: 'unsafe', reasons: [judge(samples)['same-data'].claim.evidence, ...advice] };
+    return { kind: 'unsafe', reasons: [judgeClaims(input)['same-data'].claim.evidence, ...advice] };
   }
   if (next.kind === 'wait' || next.kind === 'blocked') {
     const isUnknown =
       state.some(({ status, list }) => status === 'unknown' || (isServing(status) && !list)) ||
       model.servers.some(({ selfReport }) => selfReport?.kind === 'failed');
     // Health knows what is missing when a server can't be judged.
-    const hints = isUnknown ? (objectTo(judge(samples))?.reasons ?? []) : [];
+    const hints = isUnknown ? (objectTo(judgeClaims(input))?.reasons ?? []) : [];
     // The planner takes a leader that we can't reach for an election.
     const isLeaderHidden = hints.length > 0 && model.hasQuorum && !model.leader;
     const reasons = isLeaderHidden ? hints : [next.reason, ...hints];
@@ -120,14 +120,14 @@ export function decideStep(input: DecisionInput): RolloutDecision {
   };
   const excused = [...model.absent, ...model.hidden].filter(({ id }) => isExcused(id));
   const isMidway = excused.length + model.disagreements.length + model.nonVoting.length > 0;
-  if (!isMidway) return objectTo(judge(samples)) ?? next;
+  if (!isMidway) return objectTo(judgeClaims(input)) ?? next;
   // The faults of a server that is about to stop don't block the step.
   const stopped = step?.action === 'stop' ? serverWithId(model, step.id) : undefined;
   const addresses = model.servers
     .filter((server) => server !== stopped && !excused.includes(server))
     .map(({ address }) => address);
   // The planner has judged who must be present and vote, by each server's own list.
-  const { 'all-present': _, ...claims } = judge(samples, addresses);
+  const { 'all-present': _, ...claims } = judgeClaims(input, addresses);
   return objectTo(claims) ?? next;
 }
 
@@ -175,10 +175,6 @@ export function decideRestart(
 
 const modelLatest = (samples: readonly EnsembleSample[]): EnsembleModel =>
   modelEnsemble(samples.at(-1) ?? { at: 0, members: [] });
-
-/** @param addresses the servers to ask about. Omit it for the whole ensemble */
-const judge = (samples: readonly EnsembleSample[], addresses?: readonly string[]) =>
-  judgeClaims({ samples }, { addresses });
 
 function objectTo(judged: Record<string, JudgedClaim>) {
   const claims = Object.values(judged).map(({ claim }) => claim);

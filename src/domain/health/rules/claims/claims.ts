@@ -18,20 +18,15 @@ export interface JudgedClaim {
   readonly outcomes: readonly RuleOutcome[];
 }
 
-/** Narrows the question, for a caller that is changing the ensemble. */
-export interface ClaimScope {
-  /** Asks only about the servers at these addresses, whatever their member lists say. */
-  readonly addresses?: readonly string[] | undefined;
-}
-
 /**
  * Judges the five claims that must all be confirmed before an ensemble counts as healthy. Each is
  * confirmed, violated or left unknown by the `EnsembleModel`, which combines the samples with each
  * server's self-report. Rollouts, rebalancing and the plan's rules use the same model.
+ * @param addresses asks only about these servers, whatever their member lists say
  */
 export function judgeClaims(
   observations: Pick<ServerObservations, 'samples'>,
-  { addresses }: ClaimScope = {},
+  addresses?: readonly string[],
 ): Record<HealthClaim['id'], JudgedClaim> {
   const samples = recentSamples(observations);
   const sample = samples.at(-1);

@@ -135,7 +135,7 @@ function hasSameCount(
   if (isAtRest || repeats.length > patience) return false;
   if (lastMatch >= 0) return true;
   if (pairs.some(({ excess, writes }) => Math.abs(excess) <= writes + slack)) {
-    const isPending = repeats.length > 1 || (misses.length > 0 && misses.at(-1) === pairs.at(-1));
+    const isPending = repeats.length > 1 || misses.at(-1) === pairs.at(-1);
     return isPending ? undefined : true;
   }
   // One transaction can change many znodes, so only a gap far beyond the tree's own changes counts.

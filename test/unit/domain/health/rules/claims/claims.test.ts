@@ -1,75 +1,19 @@
-import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { verdictOf } from '../../../../../src/domain/findings/report';
-import { modelEnsemble } from '../../../../../src/domain/health/monitoring/ensembleModel';
-import type {
-  EnsembleSample,
-  MemberSample,
-} from '../../../../../src/domain/health/monitoring/ensembleSample';
-import type { Role, ServerSample } from '../../../../../src/domain/health/monitoring/sample';
-import type { SelfReport } from '../../../../../src/domain/health/monitoring/selfReport';
-import { checkServers } from '../../../../../src/domain/health/rules/serverRules';
-import { alarmsOf } from '../../../../tools/recordedIncidents';
+import { modelEnsemble } from '../../../../../../src/domain/health/monitoring/ensembleModel';
+import type { MemberSample } from '../../../../../../src/domain/health/monitoring/ensembleSample';
+import { electing } from '../../monitoring/samples';
 import {
-  answered,
-  electing,
-  listOf,
-  unreachable,
-  type Values,
-  withSelfReport,
-} from '../monitoring/samples';
-
-/** How a server differs from a healthy one in the sample with this index. */
-interface Change {
-  readonly member?: MemberSample;
-  readonly role?: Role;
-  readonly values?: Values;
-  readonly sample?: Partial<ServerSample>;
-  readonly list?: number[];
-  readonly selfReport?: SelfReport;
-}
-type Script = (id: number, index: number) => Change | false;
-
-const ZXID = (2n << 32n) | 100n;
-
-/** Returns five samples, two seconds apart, of servers that allow only `srvr`. Server 1 leads. */
-function observe(script: Script, size = 3): EnsembleSample[] {
-  const ids = Array.from({ length: size }, (_, index) => index + 1);
-  return [0, 1, 2, 3, 4].map((index) => {
-    const at = 2_000 * index;
-    const members = ids.map((id) => {
-      const { member, role, values = {}, sample, list = ids, selfReport } = script(id, index) || {};
-      const own = answered(`s${id}`, role ?? (id === 1 ? 'leader' : 'follower'), {
-        values,
-        sample: { at, zxid: ZXID, znodesAtZxid: 500, ...sample },
-      });
-      return (
-        member ?? { ...withSelfReport(own, listOf(...list)), ...(selfReport && { selfReport }) }
-      );
-    });
-    return { at, members, list: listOf(...ids) };
-  });
-}
-
-const check = (samples: EnsembleSample[]) =>
-  checkServers({ samples, details: new Map(), previousDetails: new Map() });
-
-/** Returns one letter per claim: confirmed, violated or unknown. Then come the alarms. */
-function judge(samples: EnsembleSample[]): string[] {
-  const report = check(samples);
-  return [(report.claims ?? []).map(({ status }) => status[0]).join(''), ...alarmsOf(report)];
-}
-
-const failed = (timeouts: number): SelfReport => ({
-  kind: 'failed',
-  at: 7_000,
-  reason: '',
-  timeouts,
-});
-const rejected = { ...failed(0), isRejected: true };
-const keeper = { sample: { isKeeper: true, zxid: 100n } };
-const silent = { ...unreachable('s2'), failure: 'timeout' } as MemberSample;
-const untrusted = { ...silent, failure: 'certificate', reason: 'Untrusted.' } as MemberSample;
+  check,
+  failed,
+  judge,
+  keeper,
+  observe,
+  rejected,
+  type Script,
+  silent,
+  untrusted,
+  ZXID,
+} from './ensembles';
 
 describe('the claims', () => {
   it.each<[string, Script, string[]]>([
@@ -218,7 +162,7 @@ describe('the claims', () => {
     [4, 1, []],
     [5, 2, []],
   ])('say that %i voters survive %i failures', (size, spare, alarms) => {
-    const samples = observe(() => false, size);
+    const samples = observe(() => false, { members: size });
     expect(judge(samples)).toEqual(['ccccc', ...alarms]);
     expect(check(samples).claims?.[1]?.evidence).toContain(`survives: ${spare}.`);
   });
@@ -248,61 +192,5 @@ describe('the claims', () => {
   it('leave the restart check without an answer beside two leaders', () => {
     const samples = observe((id) => id === 3 && { role: 'leader' });
     expect(samples.map((sample) => modelEnsemble(sample).spare)).not.toContain(1);
-  });
-});
-
-describe('generated ensembles', () => {
-  /** Servers are asked at slightly different times, while clients create znodes. */
-  const ensembles = fc.record({
-    size: fc.constantFrom(3, 4, 5, 7),
-    writesPerSample: fc.constantFrom(0, 1, 40, 10_000),
-    delays: fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 35, maxLength: 35 }),
-    hasMntr: fc.boolean(),
-  });
-  type Ensemble = typeof ensembles extends fc.Arbitrary<infer T> ? T : never;
-  const whole =
-    ({ size, writesPerSample, delays, hasMntr }: Ensemble) =>
-    (id: number, index: number): Change => {
-      const writes = Math.floor(writesPerSample * (index + (delays[7 * index + id - 1] ?? 0) / 10));
-      return {
-        sample: { zxid: ZXID + BigInt(writes), znodesAtZxid: 500 + writes },
-        values: hasMntr ? { synced_followers: size - 1 } : {},
-      };
-    };
-  const faults = fc.constantFrom<(id: number, change: Change) => Change>(
-    (id) => ({ member: unreachable(`s${id}`) }),
-    (id) => ({ member: electing(`s${id}`) }),
-    (_, change) => ({ ...change, role: 'leader' }),
-    (_, change) => ({ ...change, role: 'standalone', list: [] }),
-    (_, change) => ({ ...change, role: 'observer' }),
-    (_, change) => ({ ...change, role: 'read-only' }),
-    (id, change) => ({ ...change, list: [id, 8, 9] }),
-    (_, change) => ({ ...change, selfReport: failed(2) }),
-    (_, change) => ({ ...change, sample: { zxid: ZXID - 5n } }),
-    (_, change) => ({ ...change, sample: { ...change.sample, znodesAtZxid: 900_000 } }),
-  );
-
-  it('are healthy if they are whole', () => {
-    fc.assert(
-      fc.property(ensembles, (ensemble) => {
-        expect(judge(observe(whole(ensemble), ensemble.size))).toEqual(['ccccc']);
-      }),
-    );
-  });
-
-  it('get an alarm for one or two faulty followers', () => {
-    fc.assert(
-      fc.property(
-        ensembles,
-        fc.array(faults, { minLength: 1, maxLength: 2 }),
-        (ensemble, applied) => {
-          const script: Script = (id, index) => {
-            const change = whole(ensemble)(id, index);
-            return applied[id - 2]?.(id, change) ?? change;
-          };
-          expect(['warning', 'error']).toContain(verdictOf(check(observe(script, ensemble.size))));
-        },
-      ),
-    );
   });
 });
