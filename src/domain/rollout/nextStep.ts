@@ -123,7 +123,7 @@ function stageUnderWay(
   gone: RolloutState,
 ): { voters: number[]; isMixed: boolean } | undefined {
   const lists = servers.flatMap(({ list }) => (list ? [list] : []));
-  const all = [...new Set(lists.flatMap(voterIds))].sort((a, b) => a - b);
+  const all = [...new Set(lists.flatMap(voterIds))];
   const disputed = all.filter((id) => !lists.every((list) => votesIn(list, id)));
   if (disputed.length > 1) return undefined;
   const agreed = all.filter((id) => !disputed.includes(id));

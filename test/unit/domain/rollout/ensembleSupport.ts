@@ -1,4 +1,8 @@
-import type { RolloutState, RolloutMembership } from '../../../../src/domain/rollout/state';
+import type {
+  RolloutServer,
+  RolloutState,
+  RolloutMembership,
+} from '../../../../src/domain/rollout/state';
 
 // A model of ZooKeeper's elections and quorums that shares no code with the planner. It follows
 // FastLeaderElection, Leader and QuorumPeer.processReconfig.
@@ -164,5 +168,23 @@ export const observe = ({ servers, leader }: Ensemble): RolloutState =>
       list: last !== '' && !isHidden ? toMembership(last) : undefined,
       sentList: sent && !isHidden ? toMembership(sent) : undefined,
       isStale,
+    };
+  });
+
+/**
+ * Reads a state such as `leading vvv, synced vvv stale, down`. Each server, from ID 1, has a status
+ * and may have a list, `stale`, and `sent:` with the list of an unfinished step.
+ */
+export const parseState = (text: string): RolloutState =>
+  text.split(', ').map((server, at) => {
+    const list = / ([vo-]+)(?: |$)/.exec(server)?.[1];
+    const sent = / sent:(\S+)/.exec(server)?.[1];
+    return {
+      id: at + 1,
+      label: `${at + 1}`,
+      status: server.split(' ')[0] as RolloutServer['status'],
+      list: list ? toMembership(list) : undefined,
+      sentList: sent ? toMembership(sent) : undefined,
+      isStale: server.includes(' stale'),
     };
   });

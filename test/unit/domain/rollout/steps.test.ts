@@ -7,7 +7,7 @@ import type {
   RolloutState,
 } from '../../../../src/domain/rollout/state';
 import { describeStep, listSteps } from '../../../../src/domain/rollout/steps';
-import { ensembleOf, observe, toList, toMembership } from './ensembleSupport';
+import { ensembleOf, observe, parseState, toList, toMembership } from './ensembleSupport';
 
 type Changes = Record<number, Partial<RolloutServer>>;
 
@@ -52,6 +52,41 @@ describe('the steps of a rollout', () => {
     ['v-', 1, 'vv', 'start 2, restart 1 (outage)'],
   ])('lead from %s with leader %i to %s', (from, leader, to, expected) => {
     expect(stepsOf(stateOf(from, leader), goalOf(to))).toBe(expected);
+  });
+
+  it.each([
+    ['a server catches up', 'leading vvv stale, lagging vvv, synced vvv', 'vvv', 'restart 1'],
+    ['a server joins', 'leading vvv stale, outside vvv, synced vvv', 'vvv', 'restart 1'],
+    [
+      'a leader is elected',
+      'outside vvv stale, outside vvv stale, outside vvv stale',
+      'vvv',
+      'restart 1, restart 2, restart 3',
+    ],
+    [
+      'the quorum is restored',
+      'outside vvv, down vvv, down vvv',
+      'vvv',
+      'start 2 (recovery), start 3',
+    ],
+  ])('go on once %s', (_, state, goal, expected) => {
+    expect(stepsOf(parseState(state), goalOf(goal))).toBe(expected);
+  });
+
+  it('are named for the user', () => {
+    const steps = listSteps(stateOf('vvvv', 1), goalOf('vvo-', 'reconfig'));
+    expect(steps.map((step) => describeStep(step))).toEqual([
+      'Remove server 4 with reconfig',
+      'Stop server 4',
+      'Make server 3 an observer with reconfig',
+    ]);
+    const restarts = listSteps(stateOf('vvv', 1, {}, [2]), goalOf('vvv'));
+    expect(restarts.map((step) => describeStep(step))).toEqual(['Restart server 2']);
+  });
+
+  it('name the voters to keep in a manual removal', () => {
+    const next = nextStep(stateOf('vvvv', 1, { 2: DEAD }), { ...goalOf('v-vv'), gone: [2] });
+    expect('reason' in next && next.reason).toContain('lines of voters 1, 3, 4 and');
   });
 
   it('replace a dead server by removing it first', () => {
