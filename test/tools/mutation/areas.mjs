@@ -22,11 +22,15 @@ export const AREAS = {
   },
   claims: {
     sources: ['domain/health/rules/claims/*'],
-    tests: ['domain/health/rules/claims'],
+    tests: ['domain/health/rules/claims/{evidence,findings,claims}'],
+  },
+  planner: {
+    sources: ['domain/rollout/*'],
+    tests: ['domain/rollout/{nextStep,steps}'],
   },
   rollout: {
-    sources: ['domain/rollout/{nextStep,election}', 'domain/operations/rollout/{decide,liveState}'],
-    tests: ['domain/rollout/steps', 'domain/operations/rollout/decide'],
+    sources: ['domain/operations/rollout/{decide,liveState,disturbance}'],
+    tests: ['domain/operations/rollout/{decide,liveState,disturbance}'],
   },
   heap: {
     sources: ['domain/capacity/ensemble/heap', 'domain/capacity/plan/machine'],

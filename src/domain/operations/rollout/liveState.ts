@@ -10,7 +10,7 @@ import {
 import { latestEpoch } from '../../health/monitoring/ensembleWindow';
 import { haveSameCreator } from '../../health/monitoring/selfReport';
 import { listDiverged } from '../../health/rules/claims/sameData';
-import { isSameList } from '../../rollout/stages';
+import { isSameList, votesIn } from '../../rollout/stages';
 import type { RolloutServer, RolloutStep, RolloutMembership } from '../../rollout/state';
 
 /** An action that has begun, and the evidence so far. It is saved as JSON. */
@@ -81,6 +81,8 @@ export function readStatus(
   const role = roleOf(server);
   if (server === model.leader || role === 'leader') return 'leading';
   if (role === 'notServing' || role === 'read-only') return 'outside';
+  // The planner would count on its vote, but an observer acknowledges no writes.
+  if (role === 'observer' && votesIn(readMembership(model, id), id)) return 'outside';
   const following = model.servers.filter((one) => one.isVoter && roleOf(one) === 'follower');
   const { counted } = model;
   if (server.kind === 'unreachable') {
@@ -122,7 +124,7 @@ export function hasHappened(
   if (!server || status === 'down' || status === 'unknown') return false;
   const selfReport = selfReportOf(server);
   if (sessionId === undefined) return wasDown || (isCarriedOut && selfReport !== undefined);
-  if (!selfReport) return wasDown && status !== 'lagging' && server.kind !== 'answered';
+  if (!selfReport) return wasDown && server.kind !== 'answered';
   if (haveSameCreator({ ...selfReport, at, sessionId: BigInt(sessionId) }, selfReport))
     return false;
   // A command that restarts the leader by mistake succeeds too.

@@ -1,127 +1,37 @@
 import { describe, expect, it } from 'vitest';
-import { modelEnsemble } from '../../../../../src/domain/health/monitoring/ensembleModel';
+import type { MemberSample } from '../../../../../src/domain/health/monitoring/ensembleSample';
 import {
-  type EnsembleSample,
-  type MemberSample,
-  selfReportOf,
-} from '../../../../../src/domain/health/monitoring/ensembleSample';
-import type { ServerSample } from '../../../../../src/domain/health/monitoring/sample';
-import { decideRestart, decideStep } from '../../../../../src/domain/operations/rollout/decide';
-import { findDisturbance } from '../../../../../src/domain/operations/rollout/disturbance';
-import {
-  hasHappened,
-  readMembership,
-  readStatus,
-} from '../../../../../src/domain/operations/rollout/liveState';
-import {
-  answered,
-  electing,
-  ensembleAt,
-  listOf,
-  unreachable,
-  type Values,
-  withSelfReport,
-} from '../../health/monitoring/samples';
+  type DecisionInput,
+  decideRestart,
+  decideStep,
+  isRecovery,
+} from '../../../../../src/domain/operations/rollout/decide';
+import { readMembership, readStatus } from '../../../../../src/domain/operations/rollout/liveState';
+import { electing, ensembleAt, listOf } from '../../health/monitoring/samples';
+import { parseState, toMembership } from '../../rollout/ensembleSupport';
+import { modelOf, server, silent, THREE, watch, withSession, ZXID } from './servers';
 
-const ZXID = (1n << 32n) + 100n;
-const THREE = listOf(1, 2, 3);
+const FOUR = listOf(1, 2, 3, 4);
 
-/** Creates a server with a session. Server 3 leads. */
-const server = (
-  id: number,
-  sample: Partial<ServerSample> = {},
-  values: Values = {},
-  list = THREE,
-) =>
-  withSelfReport(
-    answered(`s${id}`, id === 3 ? 'leader' : 'follower', {
-      values,
-      sample: { zxid: ZXID, znodesAtZxid: 50, ...sample },
-    }),
-    list,
-  );
-
-const watch = (...members: MemberSample[]): EnsembleSample[] =>
-  [0, 1, 2, 3].map((at) => ensembleAt(1_000 * at, ...members));
-
-describe('the status of a follower', () => {
-  it('is synced if it has what the leader had a sample earlier, although writes go on', () => {
-    const at = (zxid: bigint) => [
-      ensembleAt(0, server(1), server(2), server(3, { zxid: ZXID + 10n })),
-      ensembleAt(1, server(1, { zxid }), server(2), server(3, { zxid: ZXID + 20n })),
-    ];
-    expect(readStatus(at(ZXID + 10n), 1, false)).toBe('synced');
-    expect(readStatus(at(ZXID + 9n), 1, false)).toBe('lagging');
+/** Decides on the next step toward a list. By default, the state is what the servers show. */
+function decideOn(members: MemberSample[], goal: string, more: Partial<DecisionInput> = {}) {
+  const samples = watch(...members);
+  const state = members.map(({ id = 0 }) => ({
+    id,
+    label: `${id}`,
+    status: readStatus(samples, id, false),
+    list: readMembership(modelOf(...members), id),
+    isStale: false,
+  }));
+  const membership = toMembership(goal);
+  return decideStep({
+    samples,
+    state,
+    goal: { membership, method: 'restarts' },
+    startable: undefined,
+    ...more,
   });
-
-  it('is lagging until the leader counts it', () => {
-    const samples = watch(server(1), server(2), server(3, {}, { synced_followers: 1 }));
-    expect(readStatus(samples, 1, false)).toBe('lagging');
-  });
-
-  it('is not synced if Health finds that its data differs', () => {
-    const status = (first: MemberSample) =>
-      readStatus(watch(first, server(2), server(3)), 1, false);
-    expect(status(server(1, { znodesAtZxid: 40 }))).toBe('diverged');
-    expect(status(server(1, {}, { digest_mismatches_count: 3 }))).toBe('diverged');
-  });
-
-  it('is unknown after a timeout, unless the leader has lost it', () => {
-    const silent = { ...unreachable('s1'), failure: 'timeout' } as MemberSample;
-    const status = (values: Values) =>
-      readStatus(watch(silent, server(2), server(3, {}, values)), 1, false);
-    expect([status({}), status({ synced_followers: 1 })]).toEqual(['unknown', 'down']);
-  });
-
-  it('is not down if it hangs up once while it joins', () => {
-    const rest = [server(2), server(3, {}, { synced_followers: 1 })];
-    const silent = { ...unreachable('s1'), failure: 'hangUp' } as MemberSample;
-    const samples = [ensembleAt(0, electing('s1'), ...rest), ensembleAt(1, silent, ...rest)];
-    expect(readStatus(samples, 1, false)).toBe('unknown');
-  });
-});
-
-it('does not take an election for a restart, although both renumber the sessions', () => {
-  const model = modelEnsemble(ensembleAt(0, server(1), server(2), server(3)));
-  const step = { action: 'restart', id: 1, label: '1', list: THREE.members } as const;
-  const pending = { step, at: 0, sessionId: `${(1n << 56n) + (1n << 30n)}`, epoch: 0 };
-  expect(hasHappened(pending, model, 'synced')).toBe(false);
-  expect(hasHappened({ ...pending, epoch: 1 }, model, 'synced')).toBe(true);
-  expect(hasHappened({ ...pending, wasDown: true }, model, 'synced')).toBe(true);
-  // The command may have restarted the leader instead.
-  const reported = { ...pending, isCarriedOut: true };
-  expect(hasHappened(reported, model, 'synced')).toBe(false);
-  expect(hasHappened({ ...reported, elects: true }, model, 'synced')).toBe(true);
-});
-
-it('notices a restart that fell between two samples', () => {
-  const model = modelEnsemble(ensembleAt(0, server(1), server(2), server(3)));
-  const list = THREE.members;
-  const state = list.map(
-    ({ id }) =>
-      ({
-        id,
-        label: `${id}`,
-        status: id === 3 ? 'leading' : 'synced',
-        list,
-        isStale: false,
-      }) as const,
-  );
-  const goal = { membership: list, method: 'restarts' } as const;
-  const selfReport = selfReportOf(server(2)) ?? expect.unreachable();
-  const second = {
-    ...server(2),
-    selfReport: { ...selfReport, sessionId: selfReport.sessionId + (1n << 30n) },
-  };
-  const later = modelEnsemble(ensembleAt(0, server(1), second, server(3)));
-  const pause = { step: undefined, state, model, goal };
-  expect(findDisturbance(pause, state, model, true)).toBeUndefined();
-  expect(findDisturbance(pause, state, later, true)).toBe(
-    'Server 2 restarted or rejoined unexpectedly.',
-  );
-  const step = { action: 'restart', id: 2, label: '2', list } as const;
-  expect(findDisturbance({ ...pause, step }, state, later, true)).toBeUndefined();
-});
+}
 
 describe('the decision', () => {
   it('allows a restart only while the claims are confirmed', () => {
@@ -141,54 +51,23 @@ describe('the decision', () => {
   });
 
   it('excuses the lists that a resize has changed, but nothing else', () => {
-    const four = listOf(1, 2, 3, 4);
-    const decide = (second: MemberSample) => {
-      const samples = watch(server(1, {}, {}, four), second, server(3), server(4, {}, {}, four));
-      const model = modelEnsemble(samples[0] ?? expect.unreachable());
-      const state = [1, 2, 3, 4].map((id) => ({
-        id,
-        label: `${id}`,
-        status: readStatus(samples, id, false),
-        list: readMembership(model, id),
-        isStale: false,
-      }));
-      const goal = { membership: four.members, method: 'restarts' } as const;
-      return decideStep({ samples, state, goal, startable: undefined });
-    };
+    const decide = (second: MemberSample) =>
+      decideOn([server(1, {}, {}, FOUR), second, server(3), server(4, {}, {}, FOUR)], 'vvvv');
     expect(decide(server(2))).toMatchObject({ kind: 'step', step: { id: 2 } });
     expect(decide(server(2, { znodesAtZxid: 40 })).kind).toBe('unsafe');
+    expect(decide(server(2, { znodesAtZxid: undefined })).kind).toBe('unknown');
   });
 
   it('goes back by stopping a new server, although its data differs', () => {
-    const fourth = server(
-      4,
-      { znodesAtZxid: 40 },
-      { digest_mismatches_count: 3 },
-      listOf(1, 2, 3, 4),
-    );
-    const samples = watch(server(1), server(2), server(3), fourth);
-    const model = modelEnsemble(samples[0] ?? expect.unreachable());
-    const state = [1, 2, 3, 4].map((id) => ({
-      id,
-      label: `${id}`,
-      status: readStatus(samples, id, false),
-      list: readMembership(model, id),
-      isStale: false,
-    }));
-    const decide = ({ members: membership }: typeof THREE) =>
-      decideStep({
-        samples,
-        state,
-        goal: { membership, method: 'restarts' },
-        startable: undefined,
-      });
-    expect(decide(listOf(1, 2, 3, 4))).toMatchObject({
+    const fourth = server(4, { znodesAtZxid: 40 }, { digest_mismatches_count: 3 }, FOUR);
+    const members = [server(1), server(2), server(3), fourth];
+    expect(decideOn(members, 'vvvv')).toMatchObject({
       reasons: [
         'There are digest mismatches on server 4.',
         'Server 4 serves other data, so it must be stopped first.',
       ],
     });
-    expect(decide(THREE)).toMatchObject({ step: { action: 'stop', id: 4 } });
+    expect(decideOn(members, 'vvv')).toMatchObject({ step: { action: 'stop', id: 4 } });
   });
 
   it.each([
@@ -204,18 +83,226 @@ describe('the decision', () => {
     expect(decideRestart(samples, 's1').kind).toBe(kind);
   });
 
-  it('refuses Keeper and hierarchical quorums', () => {
-    const grouped = { ...THREE, votes: { groups: [[1, 2, 3]], weights: new Map() } };
-    const reasons = (first: MemberSample) => decideRestart(watch(first, server(2), server(3)));
-    expect(JSON.stringify(reasons(server(1, { isKeeper: true })))).toContain('ClickHouse Keeper');
-    expect(JSON.stringify(reasons(server(1, {}, {}, grouped)))).toContain('Hierarchical');
+  const votes = { groups: [[1, 2, 3]], weights: new Map() };
+  const failed = { kind: 'failed', at: 0, reason: 'No session.', timeouts: 0 } as const;
+  const disagree = 'The servers disagree about the ensemble.';
+  const containing = (text: string): unknown => expect.stringContaining(text);
+
+  it.each<[string, MemberSample, string, unknown[], boolean?]>([
+    ['is a Keeper', server(1, { isKeeper: true }), 'unknown', [containing('ClickHouse Keeper')]],
+    ['has groups', server(1, {}, {}, { ...THREE, votes }), 'unknown', [containing('Hierarchical')]],
+    [
+      'has unreadable groups',
+      server(1, {}, {}, { ...THREE, votes: 'unreadable' }),
+      'unknown',
+      ['The member list could not be read.'],
+    ],
+    [
+      'has another list',
+      server(1, {}, {}, FOUR),
+      'unsafe',
+      [disagree, 'The servers have different member lists.'],
+    ],
+    ['has just begun to lead too', server(1, { role: 'leader' }), 'unsafe', [disagree]],
+    ['is down', silent(1, 'refused'), 'unsafe', ['Server 1 is not serving. Bring it back first.']],
+    ['is joining', electing('s1'), 'unsafe', ['Server 1 is not serving. Bring it back first.']],
+    [
+      'lags',
+      server(1, { zxid: ZXID - 1n }),
+      'unsafe',
+      ['Server 1 has not caught up with the leader.'],
+      true,
+    ],
+    [
+      'is silent',
+      silent(1),
+      'unknown',
+      ['The state of server 1 is unknown.', containing('Reduced quorum'), 'refused'],
+      true,
+    ],
+    [
+      'hides its list',
+      withSession(server(1), { list: undefined }),
+      'unknown',
+      [containing('has not reported'), containing('could not be read. It requires')],
+      true,
+    ],
+    [
+      'turns down our session',
+      { ...server(1), selfReport: failed },
+      'unknown',
+      [containing('not caught up'), 'No session. Read the log of server 1.'],
+      true,
+    ],
+    [
+      'has no znode count yet',
+      server(1, { znodesAtZxid: undefined }),
+      'unknown',
+      [containing('not been watched long enough. Check again')],
+      true,
+    ],
+  ])('refuses a rolling restart if server 1 %s', (...[, first, kind, reasons, isWaiting]) => {
+    expect(decideRestart(watch(first, server(2), server(3)))).toEqual({ kind, reasons, isWaiting });
+  });
+
+  it('restarts the server that was named, or else the first follower', () => {
+    const samples = watch(server(1), server(2), server(3));
+    expect(decideRestart(samples, 's3')).toMatchObject({ step: { id: 3, label: '3' } });
+    expect(decideRestart(samples)).toMatchObject({ step: { id: 1 } });
+    expect(decideRestart(samples, 's9')).toEqual({ kind: 'done' });
+  });
+
+  it('does not wait for a server that is down', () => {
+    expect(decideRestart(watch(silent(1, 'refused'), server(2), server(3)), 's2')).toEqual({
+      kind: 'unsafe',
+      reasons: ['Server 1 is down. Start it first.'],
+      isWaiting: false,
+    });
+  });
+
+  it('does not count on a voter that only observes', () => {
+    expect(
+      decideRestart(watch(server(1, { role: 'observer' }), server(2), server(3)), 's2'),
+    ).toMatchObject({
+      kind: 'unsafe',
+      reasons: ['Server 1 is running but has not joined the quorum.'],
+    });
+  });
+
+  it('needs all members present, even if the planner misses none', () => {
+    const leader = server(3, {}, { synced_followers: 3, synced_non_voting_followers: 1 });
+    expect(decideRestart(watch(server(1), server(2), leader))).toMatchObject({
+      reasons: ['Servers without a vote: 1.'],
+    });
+  });
+
+  it('goes by the latest sample', () => {
+    const earlier = watch(server(1, { isKeeper: true }), server(2), server(3)).slice(0, 2);
+    expect(
+      decideRestart([...earlier, ...watch(server(1), server(2), server(3)).slice(2)]).kind,
+    ).toBe('step');
+  });
+
+  it('says why it knows no members', () => {
+    expect(decideRestart([])).toMatchObject({ kind: 'unknown', isWaiting: false });
+    expect(decideRestart(watch(electing('s1'), electing('s2')))).toEqual({
+      kind: 'unsafe',
+      reasons: ['No server that responds has a leader.'],
+      isWaiting: false,
+    });
+    expect(decideOn([server(1), server(2), server(3)], '')).toEqual({
+      kind: 'unknown',
+      reasons: ['The member list could not be read.'],
+    });
+  });
+
+  it('refuses a resize beside a second leader', () => {
+    expect(decideOn([server(1, { role: 'leader' }), server(2), server(3)], 'vv')).toEqual({
+      kind: 'unsafe',
+      reasons: [disagree],
+    });
+  });
+
+  it('starts a server only if the restart may', () => {
+    const decide = (startable: number[]) =>
+      decideOn([silent(1, 'refused'), server(2), server(3)], 'vvv', {
+        state: parseState('down vvv, synced vvv, leading vvv'),
+        startable,
+      });
+    expect([decide([1]).kind, decide([2]).kind]).toEqual(['step', 'unsafe']);
+    expect(isRecovery(decide([1]))).toBe(false);
+    expect(isRecovery(decide([2]))).toBe(false);
+  });
+
+  it('restores a quorum although no claim is confirmed', () => {
+    const members = [silent(1, 'refused'), silent(2, 'refused'), electing('s3')];
+    const state = parseState('down vvv, down vvv, outside vvv');
+    expect(isRecovery(decideOn(members, 'vvv', { state }))).toBe(true);
+  });
+});
+
+describe('a server that is out', () => {
+  const FIVE = listOf(1, 2, 3, 4, 5);
+  const among = (list: typeof THREE, ...ids: number[]) => ids.map((id) => server(id, {}, {}, list));
+  const observing = { ...THREE, members: toMembership('vvvo') };
+
+  it.each<[string, MemberSample[], string, string, string]>([
+    [
+      'is about to restart',
+      [electing('s1'), server(2), server(3)],
+      'outside vvv stale, synced vvv, leading vvv',
+      'vvv',
+      'step',
+    ],
+    [
+      'is an observer that stays',
+      [...among(observing, 1, 2, 3), silent(4, 'refused')],
+      'synced vvvo stale, synced vvvo, leading vvvo, down',
+      'vvvo',
+      'unsafe',
+    ],
+    [
+      'waits for another to start',
+      [silent(1, 'refused'), ...among(FIVE, 2, 3, 4), silent(5, 'refused')],
+      'down vvvvv, synced vvvvv, leading vvvvv, synced vvvvv, down vvvvv',
+      'vvvvv',
+      'step',
+    ],
+    [
+      'is being removed',
+      [...among(FIVE, 1, 2, 3, 4), silent(5, 'refused')],
+      'synced vvvvv, synced vvvvv, leading vvvvv, synced vvvvv, down',
+      'vvvv-',
+      'step',
+    ],
+    [
+      'has yet to be added',
+      [...among(FOUR, 1, 2, 3, 4), silent(5, 'refused')],
+      'synced vvv--, synced vvvv-, leading vvvv-, synced vvvv-, down',
+      'vvvvv',
+      'step',
+    ],
+    [
+      'can’t join with the next list yet',
+      [electing('s1'), ...among(FIVE, 2, 3, 4, 5)],
+      'outside vv-vv, synced vvvvv, leading vvvvv, synced vvvvv, synced vvvvv',
+      'vv-vv',
+      'step',
+    ],
+    [
+      'has just left the quorum with another list',
+      [electing('s1'), ...among(FIVE, 2, 3, 4, 5)],
+      'synced vvvv-, synced vvvvv, leading vvvvv, synced vvvvv, synced vvvvv',
+      'vvvv-',
+      'unsafe',
+    ],
+    [
+      'has just left the quorum',
+      [electing('s1'), server(2), server(3)],
+      'synced vvv, synced vvv stale, leading vvv',
+      'vvv',
+      'unsafe',
+    ],
+  ])('and %s', (_, members, state, goal, kind) => {
+    expect(decideOn(members, goal, { state: parseState(state) }).kind).toBe(kind);
   });
 });
 
 it.each([
-  ['s1', ['s1'], 'step'],
-  ['s2', ['s1'], 'unsafe'],
-  ['s1', ['s1', 's2'], 'unsafe'],
-])('decides on restarting %s if the files of %j are gone', (address, fileless, kind) => {
-  expect(decideRestart(watch(server(1), server(2), server(3)), address, fileless).kind).toBe(kind);
+  ['s1', ['s1'], undefined],
+  ['s2', ['s1'], 'The data files of server 1 are gone. Restart it before any other server.'],
+  [
+    's1',
+    ['s1', 's2'],
+    'The data files of servers 1, 2 are gone, so a restart can lose data. Export the znodes.',
+  ],
+])('decides on restarting %s if the files of %j are gone', (address, fileless, reason) => {
+  const decision = decideRestart(watch(server(1), server(2), server(3)), address, fileless);
+  expect(decision).toMatchObject(reason ? { kind: 'unsafe', reasons: [reason] } : { kind: 'step' });
+});
+
+it('starts a server although another has lost its files', () => {
+  const state = parseState('down vvv, synced vvv, leading vvv');
+  const members = [silent(1, 'refused'), server(2), server(3)];
+  expect(decideOn(members, 'vvv', { state, fileless: ['s2'] }).kind).toBe('step');
 });
