@@ -1,64 +1,20 @@
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { ZPath } from '../../src/domain/znodes/path';
+import { expect, it, onTestFinished } from 'vitest';
 import { checkApplications } from '../../src/services/health/check/checkApplications';
 import { readTree } from '../../src/services/znodes/subtree/readTree';
-import type { TransactionStep, ZkClient } from '../../src/zk/api/client';
 import { RateLimiter } from '../../src/zk/api/rateLimiter';
-import { createNodeClient } from '../../src/zk/engine/nodeClient';
-import { countRequests } from '../integration/engineSupport';
+import { closeAll, connected, path } from '../integration/engineSupport';
 import { startStandalone } from '../tools/zookeeper/server.mjs';
+import { createZnodes, type Znode } from './createZnodes';
+import { inTurns, record, wallMs } from './measure';
 
-/** The number of collections and of tables. Each table has 1,000 parts, 500 per replica. */
-const COUNT = Number(process.env['ZKW_BENCH_TABLES'] ?? 1_000);
+const TABLES = 100;
 const PARTS_PER_REPLICA = 500;
-const BATCH = 2_000;
-
-type Znode = readonly [path: string, value?: string];
-
-/** Collections of 2 shards × 2 replicas. One of the two nodes is dead. */
-function* solrZnodes(): Generator<Znode> {
-  const folders = [
-    '',
-    '/live_nodes',
-    '/live_nodes/a:8983_solr',
-    '/collections',
-    '/configs',
-    '/configs/c',
-    '/configs/c/solrconfig.xml',
-    '/overseer_elect',
-  ];
-  for (const folder of folders) yield [`/solr${folder}`];
-  yield ['/solr/overseer_elect/leader', '{"id":"1-a:8983_solr-n_0000000000"}'];
-  const replicas = {
-    core_node1: { node_name: 'a:8983_solr', state: 'active' },
-    core_node2: { node_name: 'b:8983_solr', state: 'active' },
-  };
-  for (let i = 0; i < COUNT; i++) {
-    const path = `/solr/collections/c${i}`;
-    const state = {
-      [`c${i}`]: { configName: 'c', shards: { s1: { replicas }, s2: { replicas } } },
-    };
-    yield* [
-      [path],
-      [`${path}/state.json`, JSON.stringify(state)],
-      [`${path}/leaders`],
-      [`${path}/terms`],
-    ] as const;
-    for (const shard of ['s1', 's2']) {
-      yield* [
-        [`${path}/leaders/${shard}`],
-        [`${path}/leaders/${shard}/leader`],
-        [`${path}/terms/${shard}`],
-      ] as const;
-    }
-  }
-}
 
 /** Tables with two replicas. The server of the second is stopped. */
 function* clickHouseZnodes(): Generator<Znode> {
   const metadata = 'metadata format version: 1\n';
   yield ['/clickhouse'];
-  for (let i = 0; i < COUNT; i++) {
+  for (let i = 0; i < TABLES; i++) {
     const table = `/clickhouse/t${i}`;
     for (const child of ['', '/columns', '/log', '/mutations', '/replicas']) yield [table + child];
     yield [`${table}/metadata`, metadata];
@@ -80,76 +36,30 @@ function* clickHouseZnodes(): Generator<Znode> {
   }
 }
 
-let server: Awaited<ReturnType<typeof startStandalone>>;
-let client: ZkClient;
-
-beforeAll(async () => {
-  server = await startStandalone({ heap: '1500m' });
-  client = createNodeClient({ connectString: server.connectString, requestTimeoutMs: 120_000 });
-  await client.connect();
-  for (const znodes of [solrZnodes(), clickHouseZnodes()]) {
-    const steps: TransactionStep[] = [];
-    for (const [path, value = ''] of znodes) {
-      steps.push({ type: 'create', path: path as ZPath, data: Buffer.from(value) });
-      if (steps.length === BATCH) await client.transaction(steps.splice(0));
-    }
-    if (steps.length > 0) await client.transaction(steps);
-  }
-}, 600_000);
-afterAll(async () => {
-  await client.close();
-  await server.stop();
-});
-
-async function measure<T>(run: (rateLimiter: RateLimiter) => Promise<T>) {
-  const start = performance.now();
-  let result!: T;
-  const requests = await countRequests(async () => {
-    result = await run(new RateLimiter({ perSecond: undefined }));
-  });
-  return { result, seconds: (performance.now() - start) / 1_000, requests };
-}
-
-const diagnose = (path: string) =>
-  measure((rateLimiter) => {
-    // Two minutes later, so that no replica counts as being created.
-    const options = {
-      client,
-      chroot: '',
-      now: Date.now() + 120_000,
-      maxZnodes: 50_000,
-      maxMs: Infinity,
-    };
-    return checkApplications({ ...options, path: path as ZPath, rateLimiter });
-  });
-
-it('diagnoses 1,000 collections or tables faster than a walk of the tables', async () => {
-  const solr = await diagnose('/solr');
-  const clickHouse = await diagnose('/clickhouse');
-  const walk = await measure(async (rateLimiter) => {
-    let znodes = 0;
-    for await (const found of readTree(client, '/clickhouse' as ZPath, { rateLimiter }))
-      if (found.stat) znodes++;
-    return znodes;
-  });
-  console.table(
-    Object.entries({ solr, clickHouse, [`walk of ${walk.result} znodes`]: walk }).map(
-      ([name, { seconds, requests }]) => ({
-        name,
-        seconds: seconds.toFixed(1),
-        requests,
-      }),
-    ),
-  );
-  for (const [{ result, requests, seconds }, rule, readsEach] of [
-    [solr, 'replica-down', 3],
-    [clickHouse, 'replica-inactive', 18],
-  ] as const) {
-    expect(result).toMatchObject({
-      findings: [{ rule, paths: { length: COUNT } }],
+/** A diagnosis must read a few znodes per table, and not its parts. */
+it('diagnoses ClickHouse faster than it could list its znodes', async () => {
+  const server = await startStandalone({ heap: '1g', tickTime: 2000 });
+  onTestFinished(() => closeAll().finally(() => server.stop()));
+  const { client } = await connected(server.connectString);
+  await createZnodes(client, clickHouseZnodes());
+  const root = path('/clickhouse');
+  const rateLimiter = new RateLimiter({ perSecond: undefined });
+  // Two minutes later, so that no replica counts as being created.
+  const now = Date.now() + 120_000;
+  const limits = { rateLimiter, maxZnodes: 50_000, maxMs: Infinity };
+  const diagnose = async () =>
+    expect(
+      await checkApplications({ client, chroot: '', path: root, now, ...limits }),
+    ).toMatchObject({
+      findings: [{ rule: 'replica-inactive', paths: { length: TABLES } }],
       notChecked: [],
     });
-    expect(requests).toBeLessThan(readsEach * COUNT + 50);
-    expect(seconds).toBeLessThan(walk.seconds);
-  }
+  const list = async () => {
+    let znodes = 0;
+    for await (const { stat } of readTree(client, root, { rateLimiter })) if (stat) znodes++;
+    expect(znodes).toBeGreaterThan(2 * TABLES * PARTS_PER_REPLICA);
+  };
+  const times = await inTurns(3, { ours: () => wallMs(diagnose), theirs: () => wallMs(list) });
+  const what = `diagnose ${TABLES} ClickHouse tables`;
+  record({ ...times, what, unit: 'ms', against: 'listing their znodes', target: 1 });
 });

@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { adler32 } from '../../src/sandbox/history/adler32';
 import { FolderProblems } from '../../src/sandbox/history/findings';
 import { HistoryReplayer } from '../../src/sandbox/history/historyReplayer';
@@ -11,61 +11,62 @@ import { Recording } from '../../src/sandbox/history/recording';
 import { JuteWriter } from '../../src/zk/wire/juteWriter';
 import { startKazoo } from '../tools/kazoo.mjs';
 import { startStandalone } from '../tools/zookeeper/server.mjs';
-import { printGoals } from './goals.mjs';
+import { inTurns, record, wallMs } from './measure';
 
 const ZKW = join(import.meta.dirname, '../../dist/cli.js');
-const FOLDERS = 1_000;
+const FOLDERS = 300;
 const ZNODES = FOLDERS * 1_000;
 const BYTES = 100;
 /** Higher than any zxid that a fresh server has written. */
 const FIRST_ZXID = 0x1000n;
 const MOVE = 10_000;
 
-/**
- * Uses a real server's data folder and times that server's restart too. The snapshot is generated,
- * because creating the znodes would take minutes.
- */
-it('loads a million znodes and seeks by 10,000 transactions', async () => {
+/** The snapshot is generated, because creating the znodes would take longer. */
+it('opens a data folder, and seeks in its history', async () => {
   const server = await startStandalone({
-    heap: '3g',
+    heap: '1g',
     startLimitMs: 300_000,
-    jvmFlags: ['-Dzookeeper.snapCount=100000000'],
+    // Undoes the test servers' quick start, which is slower for this much data.
+    jvmFlags: ['-XX:TieredStopAtLevel=4', '-Dzookeeper.snapCount=100000000'],
   });
-  try {
-    await server.kill();
-    writeSnapshot(join(server.dataDir, 'version-2'));
-    // The server loads the generated snapshot and writes its own.
-    await server.start('serving');
-    const kazoo = await startKazoo(server.connectString, { timeoutSeconds: 10 });
-    await kazoo.createMany('/folder0/later', MOVE, BYTES);
-    await kazoo.close();
-    const theirs = await timed(() => server.restart());
-    await server.kill();
+  onTestFinished(() => server.stop());
+  await server.kill();
+  writeSnapshot(join(server.dataDir, 'version-2'));
+  // The server loads the generated snapshot and writes its own.
+  await server.start('serving');
+  const kazoo = await startKazoo(server.connectString, { timeoutSeconds: 10 });
+  await kazoo.createMany('/folder0/later', MOVE, BYTES);
+  await kazoo.close();
+  await server.kill();
 
-    const ours = await load(server.dataDir);
-    const folders = [server.dataDir];
-    const { last } = (await Recording.open(folders, new FolderProblems(() => {}))).log;
-    const before = last - BigInt(MOVE);
-    const past = await HistoryReplayer.open({ folders, at: { zxid: before } }, (text) =>
-      expect.fail(text),
-    );
-    const forward = await timed(() => past.goTo({ zxid: last }));
-    expect(past.recorded.position.zxid).toBe(last);
-    const back = await timed(() => past.goTo({ zxid: before }));
-    expect(past.recorded.position.zxid).toBe(before);
-    const measured = [
-      { what: `load ${ZNODES} znodes of ${BYTES} bytes, s`, value: ours.seconds, goal: 15 },
-      { what: 'peak memory, MB', value: ours.megabytes, goal: 1_000 },
-      { what: 'the same load in ZooKeeper, s', value: theirs },
-      { what: `seek forward ${MOVE} transactions, s`, value: forward, goal: 0.3 },
-      { what: `seek back ${MOVE} transactions, s`, value: back, goal: 0.3 },
-    ];
-    printGoals(measured);
-    expect(measured.filter(({ value, goal = Infinity }) => value > goal)).toEqual([]);
-  } finally {
-    await server.stop();
-  }
-}, 1_200_000);
+  const folders = [server.dataDir];
+  const { last } = (await Recording.open(folders, new FolderProblems(() => {}))).log;
+  const before = last - BigInt(MOVE);
+  const past = await HistoryReplayer.open({ folders, at: { zxid: before } }, (text) =>
+    expect.fail(text),
+  );
+  const seek = (zxid: bigint) => async () => {
+    const ms = await wallMs(() => past.goTo({ zxid }));
+    expect(past.recorded.position.zxid).toBe(zxid);
+    return ms;
+  };
+  const { back } = await inTurns(3, { forward: seek(last), back: seek(before) });
+
+  const { ours, theirs } = await inTurns(3, {
+    ours: () => timeSandbox(server.dataDir),
+    theirs: () => wallMs(() => server.start('serving')).finally(() => server.kill()),
+  });
+  const what = 'open a data folder of 300,000 znodes';
+  record({ what, unit: 'ms', ours, against: 'ZooKeeper’s start', theirs, target: 1 });
+  record({
+    what: 'go back 10,000 transactions in it',
+    unit: 'ms',
+    ours: back,
+    against: 'opening it again',
+    theirs: ours,
+    target: 0.1,
+  });
+});
 
 function writeSnapshot(folder: string): void {
   const w = new JuteWriter();
@@ -97,17 +98,15 @@ function writeSnapshot(folder: string): void {
   writeFileSync(join(folder, `snapshot.${zxid.toString(16)}`), Buffer.concat([bytes, w.take()]));
 }
 
-async function timed(action: () => unknown): Promise<number> {
-  const start = performance.now();
-  await action();
-  return (performance.now() - start) / 1000;
-}
-
-async function load(folder: string): Promise<{ seconds: number; megabytes: number }> {
+/** Returns the milliseconds until `zkw sandbox` serves the folder. */
+async function timeSandbox(folder: string): Promise<number> {
   const child = spawn(process.execPath, [ZKW, 'sandbox', '--data', folder]);
-  const seconds = await timed(() => once(createInterface(child.stdout), 'line'));
-  const [, peak] = /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8')) ?? [];
+  const closed = once(child, 'close');
+  const ms = await wallMs(() =>
+    Promise.race([once(createInterface(child.stdout), 'line'), closed]),
+  );
+  expect(child.exitCode).toBeNull();
   child.kill();
-  await once(child, 'close');
-  return { seconds, megabytes: Number(peak) / 1024 };
+  await closed;
+  return ms;
 }

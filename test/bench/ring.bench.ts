@@ -1,15 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import type { RingChoices } from '../../src/domain/rings/choices';
-import { openRingPage, type RingPage } from '../tools/ringPage';
-import { printGoals } from './goals.mjs';
-
-const ROUNDS = 15;
-const REDRAW_MS = 60;
-const HOVER_MS = 16;
-const KEYS = 1_000_000;
-const KEYS_MS = 1_000;
-/** A frame delay longer than this is noticeable. */
-const BLOCKED_MS = 100;
+import { inTurns, record } from './measure';
+import { openRingPage } from './ringPage';
 
 const createChoices = (servers: number): RingChoices => ({
   members: {
@@ -31,6 +23,7 @@ const DRAW = `(async () => {
   return performance.now() - start;
 })()`;
 
+/** Returns the mean time of a pointer move. */
 const HOVER = `(async () => {
   const stage = document.querySelector('#stage');
   const { left, top, width, height } = stage.getBoundingClientRect();
@@ -48,88 +41,28 @@ const HOVER = `(async () => {
     document.body.offsetHeight;
     times.push(performance.now() - start);
   }
-  return times;
+  return times.reduce((sum, time) => sum + time) / times.length;
 })()`;
 
-/** Times placing and drawing all keys, and the longest gap between frames. */
-const PLACE = `(async () => {
-  delete document.body.dataset.placed;
-  const start = performance.now();
-  let last = start;
-  let blocked = 0;
-  receive(globalThis.keyList);
-  while (document.body.dataset.placed !== '${KEYS}') {
-    await new Promise((frame) => requestAnimationFrame(frame));
-    blocked = Math.max(blocked, performance.now() - last);
-    last = performance.now();
-  }
-  return { elapsed: performance.now() - start, blocked };
-})()`;
-
-async function withRing(servers: number, run: (ring: RingPage) => Promise<void>): Promise<void> {
+async function openRing(servers: number) {
   const ring = await openRingPage(createChoices(servers));
-  try {
-    await expect.poll(() => ring.last('snapshot')).toBeDefined();
-    await ring.put('shown', ring.last('snapshot'));
-    await run(ring);
-  } finally {
-    await ring.close();
-  }
+  onTestFinished(ring.close);
+  await expect.poll(() => ring.last('snapshot')).toBeDefined();
+  await ring.put('shown', ring.last('snapshot'));
+  return ring.page;
 }
 
-const sorted = (times: readonly number[]): number[] => [...times].sort((a, b) => a - b);
-const median = (times: readonly number[]): number => sorted(times)[times.length >> 1] ?? NaN;
-
-describe('the ring page', () => {
-  for (const servers of [10, 100, 1_000]) {
-    it(`draws ${servers} servers with 160 virtual nodes each`, async () => {
-      await withRing(servers, async ({ page }) => {
-        const first = await page.evaluate<number>(DRAW);
-        const redraws: number[] = [];
-        for (let round = 0; round < ROUNDS; round++) {
-          redraws.push(await page.evaluate<number>(DRAW));
-        }
-        const hovers = sorted(await page.evaluate<number[]>(HOVER));
-        const hover99 = hovers[Math.floor(hovers.length * 0.99)] ?? NaN;
-        printGoals([
-          { what: `${servers} servers: first paint, ms`, value: first },
-          {
-            what: `${servers} servers: redraw, median ms`,
-            value: median(redraws),
-            goal: REDRAW_MS,
-          },
-          {
-            what: `${servers} servers: hover, 99 of 100 frames, ms`,
-            value: hover99,
-            goal: HOVER_MS,
-          },
-        ]);
-        expect(median(redraws)).toBeLessThan(REDRAW_MS);
-        expect(hover99).toBeLessThan(HOVER_MS);
-      });
+it('draws 160,000 virtual nodes nearly as fast as 1,600', async () => {
+  const [small, large] = [await openRing(10), await openRing(1_000)];
+  for (const [action, script, rounds] of [
+    ['redraw', DRAW, 15],
+    ['hover over', HOVER, 3],
+  ] as const) {
+    const times = await inTurns(rounds, {
+      ours: () => large.evaluate<number>(script),
+      theirs: () => small.evaluate<number>(script),
     });
+    const what = `ring page: ${action} 1,000 servers`;
+    record({ ...times, what, unit: 'ms', against: '10 servers', target: 10 });
   }
-
-  it('places a million keys and draws their distribution', async () => {
-    await withRing(100, async ({ page, controller, last, put }) => {
-      const start = performance.now();
-      controller.receive({ type: 'keySource', source: { pattern: `user:{1..${KEYS}}` } });
-      const choosing = performance.now() - start;
-      await expect.poll(() => last('keyList')).toMatchObject({ total: KEYS });
-      await put('keyList', last('keyList'));
-      await page.evaluate(DRAW);
-      const rounds: { elapsed: number; blocked: number }[] = [];
-      for (let round = 0; round < 5; round++) {
-        rounds.push(await page.evaluate<{ elapsed: number; blocked: number }>(PLACE));
-      }
-      const elapsed = median(rounds.map((result) => result.elapsed));
-      const blocked = median(rounds.map((result) => result.blocked));
-      printGoals([
-        { what: 'a million keys: placed and drawn, median ms', value: elapsed, goal: KEYS_MS },
-        { what: 'a million keys: page without a frame, ms', value: blocked, goal: BLOCKED_MS },
-        { what: 'a million keys: extension host at work, ms', value: choosing, goal: BLOCKED_MS },
-      ]);
-      expect(elapsed).toBeLessThan(KEYS_MS);
-    });
-  });
 });

@@ -1,7 +1,7 @@
-// Measures three real servers for the CPU and write latency models. Each test takes up to four
-// minutes, wants an idle machine, and overwrites its recording in test/fixtures/capacity. The unit
-// tests then compare the models with the recordings. For writeLatency-tmpfs.json, set
-// TMPDIR=/dev/shm and rename the recording.
+// `npm run calibrate` measures three real servers for the CPU and write latency models. Each test
+// takes up to four minutes, wants an idle machine, and overwrites its recording in
+// test/fixtures/capacity. The unit tests then compare the models with the recordings. For
+// writeLatency-tmpfs.json, set TMPDIR=/dev/shm and rename the recording.
 import { open, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { it } from 'vitest';

@@ -1,8 +1,8 @@
 import { beforeAll, test } from 'vitest';
 import { Random } from '../../../src/base/random';
 import type { Server } from '../../../src/domain/rings/placement/types';
+import { ensureHashRing } from '../../tools/placement/hashRing.mjs';
 import { askJvm, askPython } from '../../tools/placement/libraries';
-import { ensureNpmPeers } from '../../tools/placement/npmPeers.mjs';
 import { ensurePlacementPrograms } from '../../tools/placement/packages.mjs';
 import { expectSameOwners, type Comparison } from './compare';
 import { SEED, servers, pickPoolSize, textKeys } from './samples';
@@ -68,12 +68,7 @@ test("matches uhashring's key placement", async () => {
 
 test("matches npm hashring's key placement", async () => {
   const random = new Random(SEED);
-  const require = await ensureNpmPeers(['hashring']);
-  const HashRing = require('hashring') as new (
-    weights: Readonly<Record<string, number>>,
-    algorithm: string,
-    options: Readonly<Record<string, number>>,
-  ) => { get(key: string): string };
+  const HashRing = await ensureHashRing();
   const cases: Comparison[] = Array.from({ length: 20 }, (_, index) => ({
     preset: 'hashring-npm',
     options: {},

@@ -5,7 +5,7 @@ import type { RingChoices } from '../../src/domain/rings/choices';
 import type { FromRingPage, ToRingPage } from '../../src/protocol/ring';
 import { RingController } from '../../src/ui/rings/controller';
 import { toListedMembers, INITIAL_FEED_STATE } from '../../src/ui/rings/feed';
-import { CHROMIUM_FLAGS, ensureChromium } from './vscode/chromium.mjs';
+import { CHROMIUM_FLAGS, ensureChromium } from '../tools/vscode/chromium.mjs';
 
 const BUNDLE = fileURLToPath(new URL('../../dist/media/rings/', import.meta.url));
 
