@@ -7,6 +7,8 @@ import { LAG_MS, SUSTAINED_SAMPLES } from '../../../domain/findings/thresholds';
 import type { Baseline } from '../../../domain/health/monitoring/baseline';
 import type { ServerObservations } from '../../../domain/health/monitoring/observations';
 import { checkPlan } from '../../../domain/health/rules/planRules';
+import { recentSamples } from '../../../domain/health/rules/server/history';
+import { isElecting } from '../../../domain/health/rules/server/quorum';
 import { skipTreeRules } from '../../../domain/health/rules/treeRules';
 import type { EnsembleSampler } from '../monitor/sampler';
 import { checkTree, type TreeCheckOptions, type TreeCheckResult } from './checkTree';
@@ -92,6 +94,14 @@ async function watchServers(
     await abortable(live.refreshDetails(DETAILS_INTERVAL_MS, 'due'), signal);
   }
   if (durationMs > 0) await abortable(live.refreshDetails(), signal);
+  // An election soon ends, with a leader or as a lost quorum, and only that is worth reporting.
+  const awaitElection = async (): Promise<void> => {
+    while (isElecting(recentSamples(live.observations))) {
+      await sleep(SETTLE_INTERVAL_MS, undefined, { signal });
+      await sample();
+    }
+  };
+  await awaitElection();
   const isPending = (): boolean => live.report.claims?.some((claim) => claim.isPending) === true;
   const end = sampler.readOptions.now() + SETTLE_MS;
   if (live.report.claims?.some(({ status }) => status === 'unknown') === true) {
@@ -103,6 +113,7 @@ async function watchServers(
     await sleep(SETTLE_INTERVAL_MS, undefined, { signal });
     await abortable(live.refreshDetails(Infinity, 'due'), signal);
     await sample();
+    await awaitElection();
   }
   return live;
 }

@@ -145,9 +145,11 @@ export const QUORUM_MESSAGES: readonly LogMessage[] = [
     explainsOutage: true,
     phrases: `remaining init limit= | connectToLeader exceeded | Failed connect to
       Unexpected exception, tries= | No learner master found`,
-    title: l10n.t('A server can’t reach the leader’s quorum port'),
-    cause: l10n.t('The leader just stopped, is behind a firewall, or listens on another address.'),
     // This message outranks the next, but a blocked election port can cause it too.
+    title: l10n.t('A server can’t reach the leader'),
+    cause: l10n.t(
+      'The leader just stopped or listens on another address, or a firewall blocks a quorum or election port.',
+    ),
     remedy: l10n.t('From this server, test the quorum and election ports of each server.N line.'),
   },
   {

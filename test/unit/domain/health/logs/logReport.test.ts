@@ -196,7 +196,9 @@ describe('with a connection', () => {
   it('names both ports when a server can reach neither', () => {
     const election = times(8, '9 WARN Cannot open channel to 1 at election address /10.0.0.1:3888');
     const text = serverLog(...run(60), '20 ERROR Failed connect to /10.0.0.1:2888', ...election);
-    expect(check(text, [down]).findings[0]?.remedy[0]?.text).toContain('election ports');
+    const [finding] = check(text, [down]).findings;
+    expect(finding?.cause).toContain('quorum or election port');
+    expect(finding?.remedy[0]?.text).toContain('election ports');
   });
 
   it('keeps the steps that can lose data after the finding’s own', () => {
