@@ -2,7 +2,6 @@ import * as vscode from 'vscode';
 import { lazy } from './base/lazy';
 import { ValueHistory } from './domain/znodes/values/history';
 import type { EnsembleSampler } from './services/health/monitor/sampler';
-import { SamplersLoader } from './services/health/monitor/samplersLoader';
 import { CreatedModes } from './services/znodes/undo/journal';
 import { UndoFiles } from './services/znodes/undo/undoFiles';
 import { registerAssistant } from './ui/assistant/registerAssistant';
@@ -132,13 +131,16 @@ function createServices(context: vscode.ExtensionContext): Services {
     recognizer,
     identityFolder,
     samplers: own(
-      new SamplersLoader({
-        sessions,
-        adminPort: settings.adminPort,
-        intervalMs: settings.ensembleIntervalMs,
-        onDidChangeInterval: settings.onDidChangeEnsembleInterval,
-        logger: log,
-        onDidCreate: (sampler) => void recordUsage(sampler),
+      lazy(async () => {
+        const { EnsembleSamplers } = await import('./services/health/monitor/samplers');
+        return new EnsembleSamplers({
+          sessions,
+          adminPort: settings.adminPort,
+          intervalMs: settings.ensembleIntervalMs,
+          onDidChangeInterval: settings.onDidChangeEnsembleInterval,
+          logger: log,
+          onDidCreate: (sampler) => void recordUsage(sampler),
+        });
       }),
     ),
     usageFolder,

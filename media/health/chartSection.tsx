@@ -2,13 +2,12 @@ import * as l10n from '@vscode/l10n';
 import { useEffect, useMemo } from 'preact/hooks';
 import { fullText } from '../../src/domain/common/numbers';
 import { unpackRows, chartValueAt } from '../../src/domain/health/charts/rows';
-import type { TextTable } from '../../src/protocol/charts';
 import type { ChartHistoryUpdate } from '../../src/protocol/limits';
-import { Disclosure, Table } from '../shared/components';
+import { Disclosure } from '../shared/components';
 import { Charts } from './charts/components';
 import { findChartsWithData, type Span } from './charts/series';
 import { useHealth } from './context';
-import { ActionButton } from './controls';
+import { ActionButton, PlainTable } from './controls';
 
 const SPANS: readonly (readonly [Span, string])[] = [
   [5, l10n.t('5 minutes')],
@@ -90,14 +89,6 @@ export function ChartSection({ hasPrometheus, history }: ChartSectionProps) {
     </section>
   );
 }
-
-const PlainTable = ({ title, columns, rows }: TextTable) => (
-  <Table<TextTable['rows'][number]>
-    label={title}
-    rows={rows}
-    columns={columns.map((name, at) => ({ title: name, cell: (row) => row[at] }))}
-  />
-);
 
 function LatestValues() {
   const { status, charts, rows, shownCharts } = useHealth();

@@ -2,7 +2,9 @@ import * as l10n from '@vscode/l10n';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import type { ZnodeLink } from '../../src/protocol/balance';
+import type { TextTable } from '../../src/protocol/charts';
 import type { Cell, FromHealthPage } from '../../src/protocol/health';
+import { Table } from '../shared/components';
 import { useHealth } from './context';
 
 interface ButtonProps {
@@ -68,4 +70,13 @@ export const Remark = ({ cell: [text, remark] }: { readonly cell: Cell }) => (
   <>
     {text} <span class="note">{remark}</span>
   </>
+);
+
+/** A table of formatted values. */
+export const PlainTable = ({ title, columns, rows }: TextTable) => (
+  <Table<TextTable['rows'][number]>
+    label={title}
+    rows={rows}
+    columns={columns.map((name, at) => ({ title: name, cell: (row) => row[at] }))}
+  />
 );

@@ -8,7 +8,7 @@ import type { ChartLine, LineChartData } from '../shared/chartGeometry';
 import { Bar, Button, Disclosure, Table } from '../shared/components';
 import { LineChart } from '../shared/lineChart';
 import { useHealth } from './context';
-import { ActionButton, Remark } from './controls';
+import { ActionButton, Remark, PlainTable } from './controls';
 
 const request = (kind: Exclude<LimitsRequest['kind'], 'chartHistory'>) =>
   ({ type: 'limits', request: { kind } }) as const;
@@ -178,12 +178,9 @@ function Values({ title, chart: { unit, history, band } }: Props) {
   const past = split(history).map((points) => points.reduce((a, b) => (b.value > a.value ? b : a)));
   const future = split(band).flatMap((points) => points.slice(-1));
   return (
-    <Table<string[]>
-      label={title}
-      columns={[l10n.t('Date'), l10n.t('Peak'), l10n.t('Forecast')].map((name, at) => ({
-        title: name,
-        cell: (row) => row[at],
-      }))}
+    <PlainTable
+      title={title}
+      columns={[l10n.t('Date'), l10n.t('Peak'), l10n.t('Forecast')]}
       rows={[
         ...past.map(({ at, value }) => [formatDate(at), text(value), '']),
         ...future.map(({ at, low, high }) => [formatDate(at), '', `${text(low)} – ${text(high)}`]),

@@ -1,7 +1,7 @@
 import { bisectCenter, scaleTime, ticks, timeFormat } from 'd3';
 import { byteUnit, short, type Unit, valueText } from '../../src/domain/common/numbers';
 import { formatTime } from '../../src/domain/common/time';
-import type { ChartMarker } from '../../src/protocol/charts';
+import type { ChartMarker } from '../../src/domain/health/charts/markers';
 
 export interface ChartAxis {
   /** `time` is in milliseconds since the Unix epoch, and `×` is a multiple. */

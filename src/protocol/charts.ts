@@ -28,12 +28,6 @@ export interface Series {
   readonly isFailing?: boolean;
 }
 
-/** An event, drawn as a vertical line in all charts. */
-export interface ChartMarker {
-  readonly at: number;
-  readonly text: string;
-}
-
 /** A table of formatted values. The first column holds the row headers. */
 export interface TextTable {
   readonly title: string;

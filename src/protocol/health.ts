@@ -1,9 +1,10 @@
 import type { HealthClaim, Finding } from '../domain/findings/finding';
 import type { GapGroup } from '../domain/findings/reportText';
 import type { Band } from '../domain/health/charts/bands';
+import type { ChartMarker } from '../domain/health/charts/markers';
 import type { PackedRows, ChartRow } from '../domain/health/charts/rows';
 import type { BalanceRequest, ZnodeLink } from './balance';
-import type { Chart, ChartMarker, Series, TextTable } from './charts';
+import type { Chart, Series, TextTable } from './charts';
 import type { HealthTile, LimitsRequest, Tone } from './limits';
 import type { RolloutRequest, RolloutView } from './rollout';
 

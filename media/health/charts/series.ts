@@ -2,8 +2,9 @@ import * as l10n from '@vscode/l10n';
 import { max } from 'd3';
 import { fullText, valueText } from '../../../src/domain/common/numbers';
 import type { Band } from '../../../src/domain/health/charts/bands';
+import type { ChartMarker } from '../../../src/domain/health/charts/markers';
 import { type ChartRow, chartValueAt } from '../../../src/domain/health/charts/rows';
-import type { Chart, ChartMarker } from '../../../src/protocol/charts';
+import type { Chart } from '../../../src/protocol/charts';
 import type { ChartLine, ChartMark, LineChartData } from '../../shared/chartGeometry';
 
 /** A server's line in every chart. `server` is -1 for the ensemble's total. */

@@ -9,7 +9,7 @@ import { wrapLine } from '../../domain/common/columns';
 import { isProblems } from '../../domain/common/problem';
 import { parseQuantity, SECONDS } from '../../domain/common/quantity';
 import type { Report } from '../../domain/findings/finding';
-import { enforceAdvice, mergeReports, verdictOf } from '../../domain/findings/report';
+import { enforceAdvice, mergeReports, verdictOf, reportGaps } from '../../domain/findings/report';
 import { formatReport, formatSummary, reportJson } from '../../domain/findings/reportText';
 import type { Limit } from '../../domain/health/limits/assessLimits';
 import {
@@ -307,8 +307,8 @@ async function watchEnsemble(
     printError(error.message);
     const report = await watch(createNodeClient({ connectString }), undefined);
     const gap = { subject: l10n.t('Session'), reason: error.message, isEssential: true };
-    const notChecked = [{ system: 'zookeeper', rule: 'session', ...gap }];
-    return { ...report, ...mergeReports(report, { findings: [], notChecked, passed: [] }) };
+    const noSession = reportGaps({ system: 'zookeeper', rule: 'session', ...gap });
+    return { ...report, ...mergeReports(report, noSession) };
   }
 }
 

@@ -1,18 +1,14 @@
 import type { Application } from './application';
 import { bookKeeper } from './bookKeeper';
 import { clickHouse } from './clickHouse/clickHouse';
-import { codis } from './codis';
 import { curator } from './curator/curator';
-import { druid } from './druid';
 import { dubbo } from './dubbo/dubbo';
-import { elasticJob } from './elasticJob';
 import { hadoop } from './hadoop';
-import { hbase } from './hbase/hbase';
-import { helix } from './helix';
+import { hbase } from './hbase';
 import { kafka } from './kafka/kafka';
-import { motan } from './motan';
 import { patroni } from './patroni/patroni';
 import { pulsar } from './pulsar';
+import { codis, druid, elasticJob, helix, motan } from './registries';
 import { serverset } from './serverset';
 import { solr } from './solr/solr';
 

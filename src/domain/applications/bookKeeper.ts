@@ -3,7 +3,7 @@ import { invalid } from '../common/problem';
 import { parseAddress } from '../znodes/connection/address';
 import type { Application } from './application';
 import type { Risk } from './common/hazard';
-import { guardInternalState, type InternalState } from './common/internalState';
+import { type InternalState, guardStates } from './common/internalState';
 import type { MemberFormat } from './common/memberFormat';
 import type { PlannedTree, RootedWrite } from './common/plannedTree';
 
@@ -110,7 +110,7 @@ export const bookKeeper: Application = {
         else report(kind === 'setData' ? LEDGER_OVERWRITTEN : LEDGER_RESTORED, root);
       }
     }
-    await guardInternalState(CLUSTER, tree, report);
+    await guardStates(CLUSTER)(tree, report);
   },
 };
 

@@ -9,26 +9,17 @@ import {
 } from './common/applicationTree';
 import { recognize, type Recognized } from './findRoots';
 
-/** One read that a description depends on. */
-export interface ZnodeRead {
-  readonly kind: 'stat' | 'data' | 'children';
-  readonly path: ZPath;
-}
-
 export interface DescribedZnode {
   /** Undefined if no application has anything to say about the znode. */
   readonly description: Description | undefined;
-  /**
-   * Every read that was made, including those of missing znodes. Describe the znode again when one
-   * of them changes. They are its ancestors' children, and at most `MAX_ROW_READS` others.
-   */
-  readonly reads: readonly ZnodeRead[];
+
   /** Whether the description includes an age, and so goes stale without any change. */
   readonly changesWithTime: boolean;
   /** Whether the znode is the root of an application that has rules. */
   readonly isRoot: boolean;
 }
 
+/** The most reads for one row, besides its ancestors' children. */
 export const MAX_ROW_READS = 24;
 /** A row's own children are listed only up to this many, to see whether it is a root. */
 const MAX_ROOT_CHILDREN = 100;
@@ -47,20 +38,16 @@ export async function describeZnode(
   context: TreeContext,
   probe = () => source.children(path),
 ): Promise<DescribedZnode> {
-  const reads = new Map<string, ZnodeRead>();
+  const reads = new Set<string>();
   const ancestors = new Set(lineage(path).slice(0, -1));
   let remaining = MAX_ROW_READS;
-  const record = <T>(
-    kind: ZnodeRead['kind'],
-    target: ZPath,
-    read: () => Promise<T>,
-  ): Promise<T> => {
+  const record = <T>(kind: string, target: ZPath, read: () => Promise<T>): Promise<T> => {
     const key = `${kind} ${target}`;
     const isFree = reads.has(key) || (kind === 'children' && ancestors.has(target));
     if (!isFree && remaining-- <= 0) {
       return Promise.reject(new UnreadableZnode(target, 'over the read limit'));
     }
-    reads.set(key, { kind, path: target });
+    reads.add(key);
     return read();
   };
   const tree = new ApplicationTree(
@@ -77,7 +64,7 @@ export async function describeZnode(
     isRoot = roots.some(({ application }) => application.diagnose !== undefined);
     return roots;
   });
-  return { description, reads: [...reads.values()], changesWithTime: tree.usesClock, isRoot };
+  return { description, changesWithTime: tree.usesClock, isRoot };
 }
 
 /** The outermost root that owns a znode describes it, so Solr's elections aren't plain recipes. */

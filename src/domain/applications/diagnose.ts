@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { formatCount } from '../common/numbers';
 import { withoutCredentials } from '../findings/credentials';
 import type { NotChecked, Report } from '../findings/finding';
-import { mergeReports } from '../findings/report';
+import { mergeReports, reportGaps } from '../findings/report';
 import { displayName } from '../znodes/displayName';
 import { ROOT } from '../znodes/path';
 import type { Application, Root } from './application';
@@ -62,7 +62,7 @@ export async function diagnoseApplications(
       paths: skipped.slice(0, MAX_GAP_PATHS),
     });
   }
-  return mergeReports(...reports, { findings: [], notChecked, passed: [] });
+  return mergeReports(...reports, reportGaps(...notChecked));
 }
 
 const countUnread = ({ notChecked }: Report): number =>

@@ -1,14 +1,13 @@
 import * as l10n from '@vscode/l10n';
-import { type RuleOutcome, runRules } from '../findings/rule';
+import type { RuleResult } from '../findings/rule';
 import { displayName } from '../znodes/displayName';
 import { baseName, type ZPath } from '../znodes/path';
 import type { ProtobufFields } from '../znodes/values/protobuf';
 import type { Application, Root } from './application';
 import { type ApplicationTree, below, malformed } from './common/applicationTree';
-import { forEach } from './common/groups';
 import type { Risk } from './common/hazard';
-import { guardInternalState, type InternalState, useOwnTools } from './common/internalState';
-import { reportStopped } from './common/stopped';
+import { type InternalState, useOwnTools, guardStates } from './common/internalState';
+import { forEach, reportStopped, diagnoseWith } from './common/sharedRules';
 
 const FAILOVER: Risk = {
   severity: 'warning',
@@ -86,12 +85,7 @@ export const hadoop: Application = {
       ? { facts: [l10n.t('Hadoop election')] }
       : { facts: [l10n.t('Hadoop election'), l10n.t('no active node')], status: 'problem' };
   },
-  diagnose: async (roots, tree) =>
-    runRules(
-      'hadoop',
-      { 'no-active-node': forEach(noActiveNode) },
-      await tree.readEach(roots, (root) => readElection(root, tree)),
-    ),
+  diagnose: diagnoseWith('hadoop', readElection, { 'no-active-node': forEach(noActiveNode) }),
   findProtobuf(path, bytes) {
     if (![LOCK, BREADCRUMB].includes(baseName(path))) return undefined;
     // The parent's name is configurable. YARN's message ends after two short strings.
@@ -99,7 +93,7 @@ export const hadoop: Application = {
     const isYarn = second + 2 + (bytes[second + 1] ?? 0) === bytes.length;
     return { bytes, fields: isYarn ? YARN_NODE : HDFS_NODE };
   },
-  guard: (tree, report) => guardInternalState(STATE, tree, report),
+  guard: guardStates(STATE),
 };
 
 async function readElection({ path, children }: Root, tree: ApplicationTree): Promise<Election> {
@@ -109,33 +103,27 @@ async function readElection({ path, children }: Root, tree: ApplicationTree): Pr
   return { path, hasActive: lock !== undefined, hasBreadcrumb: children.has(BREADCRUMB) };
 }
 
-function noActiveNode({ path, hasActive, hasBreadcrumb }: Election): RuleOutcome[] {
+function noActiveNode({ path, hasActive, hasBreadcrumb }: Election): RuleResult {
   if (hasActive) return [];
   const evidence = l10n.t(
     'No NameNode or ResourceManager holds the lock, so none takes over automatically.',
   );
   const remedy = [
-    {
-      text: l10n.t(
-        'Start the NameNodes and their failover controllers (ZKFC), or the ResourceManagers.',
-      ),
-    },
-    { text: l10n.t('If they are running, check their logs for failed health checks or fencing.') },
+    l10n.t('Start the NameNodes and their failover controllers (ZKFC), or the ResourceManagers.'),
+    l10n.t('If they are running, check their logs for failed health checks or fencing.'),
   ];
   if (!hasBreadcrumb)
     return reportStopped('Hadoop', path, evidence, remedy, { mayBeHandover: true });
-  return [
-    {
-      severity: 'error',
-      mayBeHandover: true,
-      title: l10n.t('Hadoop election {0} has no active node', displayName(baseName(path))),
-      shortTitle: l10n.t('Hadoop has no active node'),
-      evidence,
-      cause: l10n.t(
-        'The last active node did not step down cleanly, and no healthy standby can fence it.',
-      ),
-      remedy,
-      paths: [path],
-    },
-  ];
+  return {
+    severity: 'error',
+    mayBeHandover: true,
+    title: l10n.t('Hadoop election {0} has no active node', displayName(baseName(path))),
+    shortTitle: l10n.t('Hadoop has no active node'),
+    evidence,
+    cause: l10n.t(
+      'The last active node did not step down cleanly, and no healthy standby can fence it.',
+    ),
+    remedy,
+    paths: [path],
+  };
 }

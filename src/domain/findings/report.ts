@@ -1,4 +1,4 @@
-import type { Finding, Report, Severity } from './finding';
+import type { Finding, Report, Severity, NotChecked } from './finding';
 
 const SEVERITIES: readonly Severity[] = ['error', 'warning', 'info'];
 
@@ -34,6 +34,13 @@ export function distinctFindings(checks: readonly (readonly Finding[])[]): Findi
   });
   return sortFindings(distinct);
 }
+
+/** Returns a report of checks that could not run. */
+export const reportGaps = (...notChecked: NotChecked[]): Report => ({
+  findings: [],
+  notChecked,
+  passed: [],
+});
 
 /** Combines reports. A rule passes only if no report has a finding or a gap for it. */
 export function mergeReports(...reports: readonly Report[]): Report {

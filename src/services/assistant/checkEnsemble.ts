@@ -1,7 +1,7 @@
 import { type ReportJson, reportJson } from '../../domain/findings/reportText';
 import { type LimitJson, limitsJson } from '../../domain/health/limits/limitText';
 import type { ZPath } from '../../domain/znodes/path';
-import { checkSession } from '../health/check/checkSession';
+import { checkSession } from '../health/check/runCheck';
 import { addLimits } from '../health/limits/addLimits';
 import { UsageStore } from '../health/limits/usageStore';
 import { toPlanInput } from './computingTools';

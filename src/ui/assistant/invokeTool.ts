@@ -85,7 +85,7 @@ function listConnections(services: AssistantServices): ToolConnection[] {
           rateLimiter: new RateLimiter({ perSecond: services.perSecond(profile), signal }),
           decodeRules: decodeRules(),
           usageFolder: services.usageFolder,
-          getSampler: async () => (await services.samplers.load()).of(id),
+          getSampler: async () => (await services.samplers.get()).of(id),
           findPrometheus: () => findPrometheus(services, id, signal),
         }),
     };

@@ -1,13 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
-import { type Disposable, DisposableStore, toDisposable } from '../../base/disposable';
+import { toDisposable, DisposableOwner } from '../../base/disposable';
 import { UserError } from '../../base/userError';
 import { formatTime } from '../../domain/common/time';
-import type { Ephemerals } from '../../domain/health/monitoring/clientSession';
 import { servingMembers, toSurvey } from '../../domain/health/monitoring/clientSurvey';
 import { sampleOf } from '../../domain/health/monitoring/ensembleSample';
 import { listFileless } from '../../domain/health/monitoring/lostFiles';
-import type { QueryResult } from '../../domain/health/monitoring/observations';
+import {
+  type Ephemerals,
+  type QueryResult,
+  knownValue,
+} from '../../domain/health/monitoring/observations';
 import { nameServers } from '../../domain/health/monitoring/serverNames';
 import { findSessionStates } from '../../domain/operations/balance/protection';
 import { forecastRestart } from '../../domain/operations/balance/restart';
@@ -37,8 +40,7 @@ const [NO_RESTART, ROLLING_RESTART] = ['', '*'];
  * The state of the *Load balance* section for one open connection. The forecast follows the live
  * samples. The expensive commands, `dump` and `wchc`, are sent only when the user asks.
  */
-export class BalanceSection implements Disposable {
-  private readonly store = new DisposableStore();
+export class BalanceSection extends DisposableOwner {
   private readonly abort = new AbortController();
   private readonly reader: ClientReader;
   private readonly check: LiveCheck;
@@ -56,10 +58,12 @@ export class BalanceSection implements Disposable {
     private readonly ui: Pick<Prompter, 'confirm'>,
     private readonly onDidChange: () => void,
   ) {
+    super();
     this.reader = new ClientReader(sampler);
     this.toLink = createLinker(sampler.route);
     this.check = LiveCheck.of(sampler);
     this.store.add(toDisposable(() => this.abort.abort()));
+    this.store.add(toDisposable(() => clearTimeout(this.secondList)));
     this.store.add(this.check.onDidChange(() => this.update()));
   }
 
@@ -135,11 +139,6 @@ export class BalanceSection implements Disposable {
     }
   }
 
-  dispose(): void {
-    clearTimeout(this.secondList);
-    this.store.dispose();
-  }
-
   private get canMeasureUnasked(): boolean {
     const sample = this.sampler.latest?.sample;
     const counts = (sample ? servingMembers(sample) : []).map(
@@ -190,10 +189,7 @@ export class BalanceSection implements Disposable {
 
   private async readOwners(): Promise<QueryResult<Ephemerals>> {
     const result = await this.reader.ephemerals();
-    this.owners = {
-      at: this.reader.now(),
-      ephemerals: result.kind === 'known' ? result.value : undefined,
-    };
+    this.owners = { at: this.reader.now(), ephemerals: knownValue(result) };
     return result;
   }
 

@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { sumOf } from '../../domain/common/arithmetic';
 import { bytes, formatCount, short } from '../../domain/common/numbers';
-import type { ClientSession, Ephemerals } from '../../domain/health/monitoring/clientSession';
 import { allClients, clientHost } from '../../domain/health/monitoring/clientSurvey';
 import {
   memberAt,
@@ -9,6 +8,7 @@ import {
   roleOf,
   sampleOf,
 } from '../../domain/health/monitoring/ensembleSample';
+import type { ClientSession, Ephemerals } from '../../domain/health/monitoring/observations';
 import { nameServers } from '../../domain/health/monitoring/serverNames';
 import type { RestartForecast } from '../../domain/operations/balance/restart';
 import { displayName, readablePath } from '../../domain/znodes/displayName';

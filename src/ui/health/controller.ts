@@ -5,15 +5,14 @@ import type { Finding, Report } from '../../domain/findings/finding';
 import { distinctFindings, mergeReports, verdictOf } from '../../domain/findings/report';
 import { describeVerdict, groupGaps } from '../../domain/findings/reportText';
 import type { Band } from '../../domain/health/charts/bands';
-import { CHART_UNITS, type ChartId, CHARTS } from '../../domain/health/charts/charts';
+import { type ChartId, CHARTS, defineChart } from '../../domain/health/charts/charts';
 import { formatRowsAsCsv } from '../../domain/health/charts/csv';
-import { type Marker, markersBetween } from '../../domain/health/charts/markers';
-import { type ChartReading, type ChartRow, packRows, Rows } from '../../domain/health/charts/rows';
-import { type EnsembleSample, memberAt } from '../../domain/health/monitoring/ensembleSample';
+import { markersBetween, type ChartMarker } from '../../domain/health/charts/markers';
+import { type ChartRow, packRows, Rows } from '../../domain/health/charts/rows';
+import type { Reading } from '../../domain/health/monitoring/ensembleWindow';
 import type { ServerObservations } from '../../domain/health/monitoring/observations';
-import { nameServers } from '../../domain/health/monitoring/serverNames';
 import { displayName } from '../../domain/znodes/displayName';
-import type { Chart, ChartMarker } from '../../protocol/charts';
+import type { Chart } from '../../protocol/charts';
 import type { HealthState, HealthStatus, ToHealthPage } from '../../protocol/health';
 import type { LiveCheck } from '../../services/health/check/liveCheck';
 import { PageScan, type ScanTask } from './scan';
@@ -22,7 +21,7 @@ import { buildTiles } from './tiles';
 
 /** An open connection's samples and live findings. */
 export interface HealthSource {
-  readonly sampler: { readonly readings: readonly ChartReading[] };
+  readonly sampler: { readonly readings: readonly Reading[] };
   readonly check: Pick<LiveCheck, 'report' | 'observations' | 'hold' | 'onDidChange'>;
 }
 
@@ -65,7 +64,7 @@ export class HealthController implements Disposable {
   private markers: readonly ChartMarker[] = [];
   private source: HealthSource | undefined;
   private following = new DisposableStore();
-  private latest: ChartReading | undefined;
+  private latest: Reading | undefined;
   private plan: AttachedPlan | undefined;
   private isVisible = true;
   /** Undefined while paused. */
@@ -171,14 +170,10 @@ export class HealthController implements Disposable {
   }
 
   /** Adds a reading to the charts. Returns undefined if it is not new. */
-  private record(reading: ChartReading): ChartRow | undefined {
+  private record(reading: Reading): ChartRow | undefined {
     const row = this.rows.add(reading);
     if (row === undefined) return undefined;
-    const found = markersBetween(this.latest, reading).map((marker) => ({
-      at: marker.at,
-      text: describeMarker(marker, reading.sample),
-    }));
-    this.markers = [...this.markers, ...found]
+    this.markers = [...this.markers, ...markersBetween(this.latest, reading)]
       .filter(({ at }) => at >= row.at - HOUR_MS)
       .slice(-MAX_MARKERS);
     this.latest = reading;
@@ -244,7 +239,7 @@ export class HealthController implements Disposable {
     };
   }
 
-  private listFacts(current: ChartReading | undefined): string[] {
+  private listFacts(current: Reading | undefined): string[] {
     const { plan, scan } = this;
     return [
       ...(current ? [l10n.t('Updated {0}', formatTime(current.sample.at, Date.now()))] : []),
@@ -274,41 +269,7 @@ function describeCharts(): Chart[] {
   };
   return CHARTS.map((id) => {
     const [title, hint] = texts[id];
-    const hasTotal = id === 'writes' || id === 'reads';
-    return { id, title, hint, unit: CHART_UNITS[id], hasTotal, isRare: id === 'elections' };
+    const { unit, total } = defineChart(id);
+    return { id, title, hint, unit, hasTotal: !!total, isRare: id === 'elections' };
   });
-}
-
-/** Describes an event. Servers are named by their ID in `sample`, as in the findings. */
-function describeMarker(marker: Marker, sample: EnsembleSample): string {
-  const nameOf = (address: string): string =>
-    nameServers([memberAt(sample, address) ?? { address, id: undefined, isVoter: undefined }]);
-  switch (marker.kind) {
-    case 'leader':
-      return marker.from === undefined
-        ? l10n.t('{0} is the leader', nameOf(marker.to))
-        : l10n.t('{0} replaced {1} as leader', nameOf(marker.to), nameOf(marker.from));
-    case 'quorumLost':
-      return l10n.t('quorum lost: writes are not possible');
-    case 'quorumBack':
-      return l10n.t('quorum restored');
-    case 'epoch':
-      return l10n.t('new epoch');
-    case 'restarted':
-      return l10n.t('{0} was restarted', nameOf(marker.server));
-    case 'reset':
-      return l10n.t('the counters of {0} were reset', nameOf(marker.server));
-    case 'lost':
-      return l10n.t('{0} is not responding', nameOf(marker.server));
-    case 'notServing':
-      return l10n.t('{0} is running, but not serving', nameOf(marker.server));
-    case 'serves':
-      return l10n.t('{0} is serving again', nameOf(marker.server));
-    case 'back':
-      return l10n.t('{0} is responding again', nameOf(marker.server));
-    case 'joined':
-      return l10n.t('{0} joined', nameOf(marker.server));
-    case 'removed':
-      return l10n.t('{0} is no longer a member', nameOf(marker.server));
-  }
 }

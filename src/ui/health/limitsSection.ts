@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
-import { type Disposable, DisposableStore, toDisposable } from '../../base/disposable';
+import { toDisposable, DisposableOwner } from '../../base/disposable';
 import { groupBy } from '../../domain/common/groupBy';
 import { formatCount, formatLongTime, fullText, significant } from '../../domain/common/numbers';
 import { DAY_MS } from '../../domain/common/time';
@@ -8,7 +8,7 @@ import type { Report } from '../../domain/findings/finding';
 import { verdictOf } from '../../domain/findings/report';
 import { LIMIT_WARNING } from '../../domain/findings/thresholds';
 import { packRows } from '../../domain/health/charts/rows';
-import { basisOf, type Limit } from '../../domain/health/limits/assessLimits';
+import { basisOf, type Limit, isClose } from '../../domain/health/limits/assessLimits';
 import {
   answerLimits,
   describeBasis,
@@ -16,7 +16,6 @@ import {
   describeTrend,
   isUnknownLimit,
 } from '../../domain/health/limits/limitText';
-import { isClose } from '../../domain/health/limits/nearestLimit';
 import type { ScannedTree } from '../../domain/health/limits/usage';
 import { answeringMembers } from '../../domain/health/rules/server/history';
 import type { ConnectionProfile } from '../../domain/znodes/connection/connection';
@@ -54,8 +53,7 @@ const MAX_CHART_MINUTES = 90 * 24 * 60;
 const CHART_STEP_MS = DAY_MS / 4;
 
 /** The state of the *Limits* section for one open connection. It never waits for Prometheus. */
-export class LimitsSection implements Disposable {
-  private readonly store = new DisposableStore();
+export class LimitsSection extends DisposableOwner {
   private readonly check: LiveCheck;
   private tree: ScannedTree | undefined;
   private past: Past | undefined;
@@ -64,13 +62,15 @@ export class LimitsSection implements Disposable {
   private loadedAt = -Infinity;
   private assessedAt = -Infinity;
   private view: ReturnType<typeof toLimitsView> | undefined;
-  private findings: Report | undefined;
+  /** The result of the rule `limit-approaching`. */
+  report: Report | undefined;
 
   constructor(
     readonly sampler: EnsembleSampler,
     private readonly services: LimitsServices,
     private readonly post: (update: LimitsUpdate) => void,
   ) {
+    super();
     this.check = LiveCheck.of(sampler);
     this.store.add(this.check.onDidChange(() => this.update()));
     const describeSettings = (): string => JSON.stringify(this.profile?.prometheus ?? null);
@@ -85,11 +85,6 @@ export class LimitsSection implements Disposable {
     this.store.add(toDisposable(() => this.loading?.abort()));
     this.store.add(toDisposable(() => this.loadingCharts?.abort()));
     this.update();
-  }
-
-  /** The result of the rule `limit-approaching`. */
-  get report(): Report | undefined {
-    return this.findings;
   }
 
   get state(): LimitsState | undefined {
@@ -134,10 +129,6 @@ export class LimitsSection implements Disposable {
     }
   }
 
-  dispose(): void {
-    this.store.dispose();
-  }
-
   private get usageStore(): UsageStore {
     return new UsageStore(this.services.usageFolder, this.sampler.route);
   }
@@ -160,7 +151,7 @@ export class LimitsSection implements Disposable {
   private assess(): void {
     const { observations } = this.check;
     const { limits, report } = judgeLimits({ observations, tree: this.tree }, this.past);
-    this.findings = report;
+    this.report = report;
     this.view = toLimitsView(limits, report);
     this.assessedAt = performance.now();
     this.post({ type: 'limits', state: this.state });

@@ -33,7 +33,7 @@ export async function showOwner(
       l10n.t('{0} is not ephemeral: no session owns it, and it stays until it is deleted.', path),
     );
   }
-  const sampler = (await samplers.load()).of(session.id);
+  const sampler = (await samplers.get()).of(session.id);
   if (!sampler) return;
   const title = l10n.t('Owner of {0}', path);
   const owner = await ui.progress(

@@ -7,6 +7,7 @@ import { MAX_DOCUMENT, parsePlan } from '../../domain/capacity/plan/document';
 import { evaluate } from '../../domain/capacity/plan/evaluate';
 import { isProblems } from '../../domain/common/problem';
 import { decodeTextFile } from '../../domain/common/textFile';
+import { reportGaps } from '../../domain/findings/report';
 import { computeBands } from '../../domain/health/charts/bands';
 import { checkPlan } from '../../domain/health/rules/planRules';
 import { displayName } from '../../domain/znodes/displayName';
@@ -20,8 +21,8 @@ import type {
   ToHealthPage,
 } from '../../protocol/health';
 import type { LimitsUpdate } from '../../protocol/limits';
-import { checkSession } from '../../services/health/check/checkSession';
 import { LiveCheck } from '../../services/health/check/liveCheck';
+import { checkSession } from '../../services/health/check/runCheck';
 import type { EnsembleSampler } from '../../services/health/monitor/sampler';
 import type { EnsembleSamplers } from '../../services/health/monitor/samplers';
 import { ClientReader } from '../../services/operations/balance/clientReader';
@@ -262,13 +263,7 @@ export class HealthPanels {
       case 'export':
         return exportCsv(controller, ui);
       case 'help': {
-        const page = vscode.Uri.joinPath(
-          extensionUri,
-          'media',
-          'docs',
-          'health',
-          'health-charts.md',
-        );
+        const page = vscode.Uri.joinPath(extensionUri, 'media/docs/health/health-charts.md');
         return executeCommand('markdown.showPreview', page);
       }
     }
@@ -348,8 +343,7 @@ class PlanWatcher implements Disposable {
     const plan = await loadPlan(uri).catch((error: unknown) => {
       const reason = l10n.t('The plan {0} cannot be used: {1}', file, messageOf(error));
       const gap = { system: 'zookeeper', rule: 'plan-differs', subject: l10n.t('Plan'), reason };
-      const check = () => ({ findings: [], notChecked: [gap], passed: [] });
-      return { bands: [], check, problem: reason };
+      return { bands: [], check: () => reportGaps(gap), problem: reason };
     });
     // Another plan may have been selected, or a later read may have overtaken this one.
     if (this.watch === watch && read === this.reads)

@@ -16,7 +16,7 @@ export function registerHealth(services: Services): vscode.Disposable {
   const panels = lazy(async () => {
     const [{ HealthPanels }, samplers] = await Promise.all([
       import('./panels'),
-      services.samplers.load(),
+      services.samplers.get(),
     ]);
     return new HealthPanels({ ...services, samplers });
   });

@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
 import { formatCount, formatLongTime, short } from '../../domain/common/numbers';
-import type { ChartReading } from '../../domain/health/charts/rows';
 import {
   type EnsembleSample,
   type MemberSample,
@@ -8,7 +7,7 @@ import {
   roleOf,
   sampleOf,
 } from '../../domain/health/monitoring/ensembleSample';
-import { computeLags } from '../../domain/health/monitoring/ensembleWindow';
+import { type Reading, computeLags } from '../../domain/health/monitoring/ensembleWindow';
 import { displayName } from '../../domain/znodes/displayName';
 import { formatZxid } from '../../domain/znodes/format';
 import type { Series, TextTable } from '../../protocol/charts';
@@ -46,7 +45,7 @@ export const nameMember = ({ id, address }: MemberSample): string =>
   id ? l10n.t('Server {0}', id) : displayName(address, MAX_LABEL);
 
 /** Describes each member by what the charts don't show. */
-export function listMembers({ sample, window }: ChartReading): MemberRow[] {
+export function listMembers({ sample, window }: Reading): MemberRow[] {
   const lags = computeLags(sample, window?.writes);
   return sample.members.map((member) => {
     const { address } = member;

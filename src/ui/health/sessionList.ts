@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { formatCount, measuredText } from '../../domain/common/numbers';
 import { formatTime } from '../../domain/common/time';
-import type { ClientSession } from '../../domain/health/monitoring/clientSession';
+import { type ClientSession, knownValue } from '../../domain/health/monitoring/observations';
 import { displayName } from '../../domain/znodes/displayName';
 import { formatSessionId } from '../../domain/znodes/format';
 import type { SessionRow, SessionsRequest, SessionTable } from '../../protocol/health';
@@ -69,7 +69,7 @@ export class SessionList {
   private async read(): Promise<Listing> {
     const { sample, servers, unlisted } = await this.reader.survey({ withOwn: true });
     const owned = await this.reader.ephemerals();
-    const ephemerals = owned.kind === 'known' ? owned.value : undefined;
+    const ephemerals = knownValue(owned);
     const sessions = new Map<bigint, ListedSession>();
     for (const [id, paths] of ephemerals ?? []) {
       if (paths.length > 0) sessions.set(id, { id, client: undefined, server: '', paths });

@@ -3,14 +3,15 @@ import { sum, sumOf } from '../../domain/common/arithmetic';
 import { formatCount, measuredText, short, significant } from '../../domain/common/numbers';
 import type { Finding } from '../../domain/findings/finding';
 import { UNBALANCED } from '../../domain/findings/thresholds';
-import type { ChartReading } from '../../domain/health/charts/rows';
 import { servingMembers } from '../../domain/health/monitoring/clientSurvey';
 import { modelEnsemble } from '../../domain/health/monitoring/ensembleModel';
 import {
   type EnsembleSample,
   roleOf,
   sampleOf,
+  isSilent,
 } from '../../domain/health/monitoring/ensembleSample';
+import type { Reading } from '../../domain/health/monitoring/ensembleWindow';
 import type { HealthTile, Tone } from '../../protocol/limits';
 
 /** Shown in place of a number that is unknown. */
@@ -23,7 +24,7 @@ const RECENT_MS = 60_000;
  * @param readings oldest first
  */
 export function buildTiles(
-  readings: readonly ChartReading[],
+  readings: readonly Reading[],
   findings: readonly Finding[],
 ): HealthTile[] {
   const reading = readings.at(-1);
@@ -68,7 +69,7 @@ function describeQuorum(
   split: Finding | undefined,
 ): Pick<HealthTile, 'value' | 'detail' | 'tone'> {
   const roles = sample.members.map(roleOf);
-  if (roles.every((role) => role === 'unreachable' || role === 'notAsked')) {
+  if (sample.members.every(isSilent)) {
     return { value: NO_VALUE, detail: l10n.t('no server is responding'), tone: 'unknown' };
   }
   if (split?.severity === 'error')
@@ -99,7 +100,7 @@ function describeSpare(spare: number | undefined): string {
 }
 
 /** Returns the mean time of a write in seconds, or NaN if there was none. */
-function writeLatency({ window }: ChartReading): number {
+function writeLatency({ window }: Reading): number {
   const servers = [...(window?.servers.values() ?? [])];
   const totalMs = sumOf(servers, ({ writeCount = 0, writeMs = 0 }) => writeCount * writeMs);
   return totalMs / sumOf(servers, ({ writeCount = 0 }) => writeCount) / 1000;
@@ -110,7 +111,7 @@ const describeSilence = (serving: number): string =>
   serving === 0 ? l10n.t('no server is serving') : l10n.t('not reported by the servers');
 
 /** States the write rate, or why there is no latency. */
-function describeWrites({ sample, window }: ChartReading, latency: number): string {
+function describeWrites({ sample, window }: Reading, latency: number): string {
   const serving = servingMembers(sample).length;
   const servers = [...(window?.servers.values() ?? [])];
   if (serving > 0 && servers.length === 0) return l10n.t('not measured yet');
@@ -119,11 +120,11 @@ function describeWrites({ sample, window }: ChartReading, latency: number): stri
   return window?.writes === undefined ? '' : l10n.t('Writes: {0}/s', short(window.writes, 2));
 }
 
-const countClients = ({ sample }: ChartReading): number[] =>
+const countClients = ({ sample }: Reading): number[] =>
   servingMembers(sample).map((member) => sampleOf(member)?.gauges.connections ?? NaN);
 
 function clientTile(
-  readings: readonly ChartReading[],
+  readings: readonly Reading[],
   problem: Finding | undefined,
   imbalance: Finding | undefined,
 ): HealthTile {

@@ -2,7 +2,7 @@ import type * as vscode from 'vscode';
 import type { Lazy } from '../../base/lazy';
 import type { Logger } from '../../base/logger';
 import type { ValueHistory } from '../../domain/znodes/values/history';
-import type { SamplersLoader } from '../../services/health/monitor/samplersLoader';
+import type { EnsembleSamplers } from '../../services/health/monitor/samplers';
 import type { CreatedModes, UndoStore } from '../../services/znodes/undo/journal';
 import type { RateLimit } from '../../zk/api/rateLimiter';
 import type { ClientLoader } from '../../zk/engine/clientLoader';
@@ -58,7 +58,7 @@ export interface Services {
   readonly recognizer: Lazy<Recognizer>;
   /** The folder of the `KnownEnsembles`, which `zkw` shares. */
   readonly identityFolder: string;
-  readonly samplers: SamplersLoader;
+  readonly samplers: Lazy<EnsembleSamplers>;
   /** The folder of every ensemble's `UsageStore`. */
   readonly usageFolder: string;
 

@@ -29,7 +29,7 @@ async function reportIssue({ extensionId, ...services }: Services): Promise<void
 }
 
 async function sampleEnsembles({ sessions, samplers }: Pick<Services, 'sessions' | 'samplers'>) {
-  const all = await samplers.load();
+  const all = await samplers.get();
   const asked = sessions.all().flatMap(({ id }) => all.of(id)?.sampleNow() ?? []);
   return (await Promise.all(asked)).map(({ sample }) => sample);
 }

@@ -4,10 +4,14 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger';
 import { modelEnsemble } from '../../../src/domain/health/monitoring/ensembleModel';
 import { findLeader, roleOf, sampleOf } from '../../../src/domain/health/monitoring/ensembleSample';
-import { ensembleWindow, computeLags } from '../../../src/domain/health/monitoring/ensembleWindow';
+import {
+  ensembleWindow,
+  computeLags,
+  type Reading,
+} from '../../../src/domain/health/monitoring/ensembleWindow';
 import { ROOT } from '../../../src/domain/znodes/path';
 import { findOwner } from '../../../src/services/health/monitor/owner';
-import { EnsembleSampler, type Reading } from '../../../src/services/health/monitor/sampler';
+import { EnsembleSampler } from '../../../src/services/health/monitor/sampler';
 import { withFollowerReader } from '../../../src/services/znodes/subtree/followers';
 import type { ZkClient } from '../../../src/zk/api/client';
 import { createNodeClient } from '../../../src/zk/engine/nodeClient';

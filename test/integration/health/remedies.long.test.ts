@@ -8,6 +8,7 @@ import { cp, mkdir, readdir, rm, stat, truncate, writeFile } from 'node:fs/promi
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, onTestFinished, test } from 'vitest';
+import { toSteps } from '../../../src/domain/findings/rule';
 import { LOSSY_REMEDIES } from '../../../src/domain/health/rules/lossyRemedies';
 import { type Kazoo, startKazoo } from '../../tools/kazoo.mjs';
 import { ensureZooKeeper } from '../../tools/zookeeper/install.mjs';
@@ -452,7 +453,7 @@ const INCIDENTS: Record<string, Incident> = {
     },
     // The rule needs a day of samples.
     finding: {
-      detail: LOSSY_REMEDIES.unpurgedLogs()
+      detail: toSteps(LOSSY_REMEDIES.unpurgedLogs())
         .flatMap(({ text, command }) => [text, command ?? []].flat())
         .reduce((detail, line) => `${detail}\n${line}`, ''),
     },

@@ -1,29 +1,21 @@
-import { type Rules, runRules } from '../../findings/rule';
-import type { ZPath } from '../../znodes/path';
+import { runRules } from '../../findings/rule';
 import type { Application, ErrorPattern } from '../application';
 import { describeClickHouse } from './describe';
 import { classifyRoot, TABLE_CHILDREN } from './formats';
 import { guardClickHouse } from './guard';
 import { metadataBehind, mutationStuck, queueStuck, replicaLagging } from './progressRules';
-import { readTable, type ReplicatedTable } from './readTable';
+import { readTable } from './readTable';
 import { replicaInactive, replicaLost, replicaMissing } from './replicaRules';
-import { ddlWaiting, readTasks, type Task } from './tasks';
+import { ddlWaiting, readTasks } from './tasks';
 
-interface Observations {
-  readonly tables: readonly ReplicatedTable[];
-  readonly tasks: readonly Task[];
-  readonly toAbsolute: (path: ZPath) => string;
-}
-
-const RULES: Rules<Observations> = {
-  'replica-missing': ({ tables, toAbsolute }) => replicaMissing(tables, toAbsolute),
-  'replica-inactive': ({ tables, toAbsolute }) => replicaInactive(tables, toAbsolute),
-  'replica-lost': ({ tables, toAbsolute }) => replicaLost(tables, toAbsolute),
-  'replica-lagging': ({ tables }) => replicaLagging(tables),
-  'queue-stuck': ({ tables }) => queueStuck(tables),
-  'mutation-stuck': ({ tables }) => mutationStuck(tables),
-  'metadata-behind': ({ tables }) => metadataBehind(tables),
-  'ddl-waiting': ({ tasks }) => ddlWaiting(tasks),
+const TABLE_RULES = {
+  'replica-missing': replicaMissing,
+  'replica-inactive': replicaInactive,
+  'replica-lost': replicaLost,
+  'replica-lagging': replicaLagging,
+  'queue-stuck': queueStuck,
+  'mutation-stuck': mutationStuck,
+  'metadata-behind': metadataBehind,
 };
 
 const DATABASE_CHILDREN = ['replicas', 'log', 'metadata', 'counter'];
@@ -69,11 +61,10 @@ export const clickHouse: Application = {
   async diagnose(roots, tree) {
     const rootsOf = (kind: string) =>
       roots.filter(({ children }) => classifyRoot(children) === kind);
-    return runRules('clickhouse', RULES, {
-      tables: await tree.readEach(rootsOf('table'), (root) => readTable(root, tree)),
-      tasks: (await tree.readEach(rootsOf('tasks'), (root) => readTasks(root, tree))).flat(),
-      toAbsolute: (path) => tree.absolute(path),
-    });
+    const tables = await tree.readEach(rootsOf('table'), (root) => readTable(root, tree));
+    const tasks = await tree.readEach(rootsOf('tasks'), (root) => readTasks(root, tree));
+    const rules = { ...TABLE_RULES, 'ddl-waiting': () => ddlWaiting(tasks.flat()) };
+    return runRules('clickhouse', rules, tables);
   },
   errors: CLICKHOUSE_ERRORS,
   guard: guardClickHouse,

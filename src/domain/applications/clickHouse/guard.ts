@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import type { ReportRisk, Risk } from '../common/hazard';
+import type { Risk } from '../common/hazard';
 import {
-  guardInternalState,
   type InternalState,
   MAY_DISRUPT,
   type WriteVerdict,
+  guardStates,
 } from '../common/internalState';
 import type { PlannedTree, RootedWrite } from '../common/plannedTree';
 import { coverageOf, parseTask, TABLE_CHILDREN } from './formats';
@@ -247,11 +247,7 @@ const TASKS: InternalState = {
 };
 
 /** ClickHouse. The long tests try every verdict on a table, other than data loss, on 18.16. */
-export async function guardClickHouse(tree: PlannedTree, report: ReportRisk): Promise<void> {
-  for (const state of [TABLE, DATABASE, ZERO_COPY_LOCKS, TASKS]) {
-    await guardInternalState(state, tree, report);
-  }
-}
+export const guardClickHouse = guardStates(TABLE, DATABASE, ZERO_COPY_LOCKS, TASKS);
 
 async function isTable(tree: PlannedTree, table: string): Promise<boolean> {
   // A replica has the same `metadata`, but neither of these children.

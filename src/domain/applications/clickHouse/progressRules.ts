@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { sumOf } from '../../common/arithmetic';
 import { formatCount } from '../../common/numbers';
-import type { RemedyStep } from '../../findings/finding';
-import type { RuleFinding } from '../../findings/rule';
+import type { RuleFinding, RuleStep } from '../../findings/rule';
 import { displayName } from '../../znodes/displayName';
 import { command, sqlString } from '../common/commands';
 import { type Group, listGroups, maxOf } from '../common/groups';
@@ -32,10 +31,10 @@ const findReplicas = (
 function resume(
   group: Group<Replica>,
   toStatement: (replica: Replica) => string | undefined,
-): RemedyStep[] {
+): RuleStep[] {
   const server = displayName(serverOf(group[0]));
   const active = group.filter(({ state }) => state === 'active');
-  const start = { text: l10n.t('Start ClickHouse on {0}.', server) };
+  const start = l10n.t('Start ClickHouse on {0}.', server);
   const restart = {
     text: l10n.t('If replication was stopped on {0}, resume it there.', server),
     command: forEachReplica(active, toStatement),
@@ -105,9 +104,7 @@ export function queueStuck(tables: readonly ReplicatedTable[]): RuleFinding[] {
         isMerging
           ? startMerges(replica)
           : command`SYSTEM START FETCHES ${sqlTable(replica)};\nSYSTEM START REPLICATION QUEUES ${sqlTable(replica)}`;
-      const startHolders = {
-        text: l10n.t('Start ClickHouse on {0}.', listNames(holders.map(serverOf))),
-      };
+      const startHolders = l10n.t('Start ClickHouse on {0}.', listNames(holders.map(serverOf)));
       return {
         severity: isMerging && ageMs < SLOW_MERGE_MS ? 'info' : 'warning',
         title: l10n.t(

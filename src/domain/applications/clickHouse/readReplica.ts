@@ -20,6 +20,8 @@ export interface Replica extends ReplicaHost {
   readonly name: string;
   readonly path: ZPath;
   readonly tablePath: ZPath;
+  /** The table's path on the server, including the connection's chroot. */
+  readonly zkPath: string;
   readonly children: ReadonlySet<string>;
   /** `new`: being created. `damaged`: lacks znodes. `lost`: must clone a peer. */
   readonly state: 'active' | 'inactive' | 'new' | 'damaged' | 'lost';
@@ -48,7 +50,8 @@ export async function readReplica(
   const lacks = REQUIRED_CHILDREN.filter((child) => !children.has(child));
   const isActive = children.has('is_active');
   const needsClone = isLost?.value === 1;
-  const replica = { ...host, name, path, tablePath, children, lacks, needsClone };
+  const zkPath = tree.absolute(tablePath);
+  const replica = { ...host, name, path, tablePath, zkPath, children, lacks, needsClone };
   if (lacks.length > 0 || (!isActive && hostText?.stat.version === 0)) {
     const stat = await tree.stat(path);
     if (!stat) return undefined;

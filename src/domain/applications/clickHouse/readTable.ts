@@ -41,7 +41,7 @@ export interface Mutation {
 }
 
 /** The state of one replicated table. */
-export interface ReplicatedTable {
+export interface ReplicatedTable extends Pick<Replica, 'zkPath'> {
   readonly path: ZPath;
   readonly replicas: readonly CheckedReplica[];
   /** Running replicas that are in the leader election but have no znodes. */
@@ -81,7 +81,7 @@ export async function readTable(
     tree.attempt(() => findDeletedReplicas(path, names, tree)),
     tree.attempt(() => readMutations(path, peers, tree)),
   ]);
-  return { path, replicas, deletedReplicas, overdueMutations };
+  return { path, zkPath: tree.absolute(path), replicas, deletedReplicas, overdueMutations };
 }
 
 interface TableContext {

@@ -1,13 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import type { RemedyStep } from '../../findings/finding';
-import type { RuleFinding, RuleOutcome } from '../../findings/rule';
+import type { RuleFinding, RuleOutcome, RuleResult, RuleStep } from '../../findings/rule';
 import { displayName } from '../../znodes/displayName';
-import type { ZPath } from '../../znodes/path';
 import { below } from '../common/applicationTree';
 import { command, sqlString } from '../common/commands';
 import { listGroups } from '../common/groups';
 import { type LastResort, withLastResort } from '../common/lastResort';
-import { reportStopped } from '../common/stopped';
+import { reportStopped } from '../common/sharedRules';
 import { listNames, sentences } from '../common/text';
 import type { Replica } from './readReplica';
 import type { ReplicatedTable } from './readTable';
@@ -21,19 +19,11 @@ import {
   tableOf,
 } from './wording';
 
-/** Converts a path to the one on the server, including the connection's chroot. */
-type ToAbsolute = (path: ZPath) => string;
-
 const replicasIn = (tables: readonly ReplicatedTable[], state: Replica['state']): Replica[] =>
   tables.flatMap(({ replicas }) => replicas.filter((replica) => replica.state === state));
 
 /** Names the table by its path, because a hostile `host` could point to another table. */
-const dropReplicas = (
-  replicas: readonly Replica[],
-  toAbsolute: ToAbsolute,
-  confirm: string,
-  text: string,
-): LastResort => ({
+const dropReplicas = (replicas: readonly Replica[], confirm: string, text: string): LastResort => ({
   confirm,
   copy: l10n.t(
     "Export the tables' znodes, and copy what is left of the replicas' data directories.",
@@ -46,8 +36,8 @@ const dropReplicas = (
       ),
       command: forEachReplica(
         replicas,
-        ({ name, tablePath }) =>
-          command`SYSTEM DROP REPLICA ${sqlString(name)} FROM ZKPATH ${sqlString(toAbsolute(tablePath))}`,
+        ({ name, zkPath }) =>
+          command`SYSTEM DROP REPLICA ${sqlString(name)} FROM ZKPATH ${sqlString(zkPath)}`,
       ),
       loss: l10n.t(
         'Parts that only this replica has are never replicated. Dropping the last replica deletes the table from ZooKeeper.',
@@ -56,13 +46,10 @@ const dropReplicas = (
   ],
 });
 
-const reviveOrDrop = (
-  replicas: readonly [Replica, ...Replica[]],
-  toAbsolute: ToAbsolute,
-): RemedyStep[] =>
+const reviveOrDrop = (replicas: readonly [Replica, ...Replica[]]): RuleStep[] =>
   withLastResort(
     [
-      { text: l10n.t('Start ClickHouse on {0}.', displayName(serverOf(replicas[0]))) },
+      l10n.t('Start ClickHouse on {0}.', displayName(serverOf(replicas[0]))),
       {
         text: l10n.t('If it is running, reconnect its tables there.'),
         command: forEachReplica(
@@ -73,19 +60,15 @@ const reviveOrDrop = (
     ],
     dropReplicas(
       replicas,
-      toAbsolute,
       l10n.t('Confirm that no server has these replicas, even as detached tables.'),
       l10n.t('If the server or its disk is gone for good, drop the leftovers from another server.'),
     ),
   );
 
 /** Reports replicas without a session, grouped by server. */
-export function replicaInactive(
-  tables: readonly ReplicatedTable[],
-  toAbsolute: ToAbsolute,
-): RuleOutcome[] {
+export function replicaInactive(tables: readonly ReplicatedTable[]): RuleOutcome[] {
   const served = new Set(replicasIn(tables, 'active').map(({ tablePath }) => tablePath));
-  return groupByServer(replicasIn(tables, 'inactive')).flatMap((group): RuleOutcome[] => {
+  return groupByServer(replicasIn(tables, 'inactive')).flatMap((group): RuleResult => {
     const unserved = group.filter(({ tablePath }) => !served.has(tablePath));
     const evidence = l10n.t(
       'These replicas have no ZooKeeper session, so they are read-only or offline: {0}.',
@@ -95,36 +78,31 @@ export function replicaInactive(
       '{0} is stopped, cannot reach ZooKeeper, or no longer has the table. DROP TABLE without SYNC causes this for 8 minutes.',
       displayName(serverOf(group[0])),
     );
-    const remedy = reviveOrDrop(group, toAbsolute);
+    const remedy = reviveOrDrop(group);
     const paths = group.map(({ path }) => path);
     // Only an active peer shows that a table is still in use.
     if (unserved.length === group.length)
       return reportStopped('ClickHouse', group[0].path, sentences(evidence, cause), remedy, {
         paths,
       });
-    return [
-      {
-        severity: unserved.length > 0 ? 'error' : 'warning',
-        title: l10n.t('ClickHouse replica {0} is inactive', nameReplicas(group)),
-        shortTitle: l10n.t('ClickHouse replica inactive'),
-        evidence: sentences(
-          evidence,
-          unserved.length > 0 &&
-            l10n.t('No replica accepts inserts into {0}.', listNames(unserved.map(tableOf))),
-        ),
-        cause,
-        remedy,
-        paths,
-      },
-    ];
+    return {
+      severity: unserved.length > 0 ? 'error' : 'warning',
+      title: l10n.t('ClickHouse replica {0} is inactive', nameReplicas(group)),
+      shortTitle: l10n.t('ClickHouse replica inactive'),
+      evidence: sentences(
+        evidence,
+        unserved.length > 0 &&
+          l10n.t('No replica accepts inserts into {0}.', listNames(unserved.map(tableOf))),
+      ),
+      cause,
+      remedy,
+      paths,
+    };
   });
 }
 
 /** Reports replicas that the log was trimmed without, grouped by server. */
-export function replicaLost(
-  tables: readonly ReplicatedTable[],
-  toAbsolute: ToAbsolute,
-): RuleFinding[] {
+export function replicaLost(tables: readonly ReplicatedTable[]): RuleFinding[] {
   return groupByServer(replicasIn(tables, 'lost')).map((group) => ({
     severity: 'warning',
     title: l10n.t('ClickHouse replica {0} is lost', nameReplicas(group)),
@@ -133,23 +111,21 @@ export function replicaLost(
     cause: l10n.t(
       'The log was trimmed while they were inactive. Once started, they clone another replica.',
     ),
-    remedy: reviveOrDrop(group, toAbsolute),
+    remedy: reviveOrDrop(group),
     paths: group.map(({ path }) => path),
   }));
 }
 
 /** Reports replicas whose znodes were deleted, in part or in full. */
-export function replicaMissing(
-  tables: readonly ReplicatedTable[],
-  toAbsolute: ToAbsolute,
-): RuleFinding[] {
-  const broken = tables.flatMap(({ path, replicas, deletedReplicas }) => {
+export function replicaMissing(tables: readonly ReplicatedTable[]): RuleFinding[] {
+  const broken = tables.flatMap(({ path, zkPath, replicas, deletedReplicas }) => {
     // A peer's name for the table is the best guess. It is used only in harmless commands.
     const named = replicas.find(({ table }) => table !== undefined);
     const deleted = deletedReplicas.map((name): Replica => ({
       name,
       path: below(path, 'replicas'),
       tablePath: path,
+      zkPath,
       server: undefined,
       database: undefined,
       table: undefined,
@@ -168,7 +144,6 @@ export function replicaMissing(
     const partial = group.filter(({ lacks }) => lacks.length > 0);
     const dropRemains = dropReplicas(
       partial,
-      toAbsolute,
       l10n.t('Confirm that the restore fails with an error that asks for SYSTEM DROP REPLICA.'),
       l10n.t('Drop the remaining znodes, then restore again.'),
     );

@@ -74,7 +74,7 @@ export function ddlWaiting(tasks: readonly Task[]): RuleFinding[] {
             },
           ]
         : [
-            { text: l10n.t('Start ClickHouse on {0}. It then runs the tasks in order.', host) },
+            l10n.t('Start ClickHouse on {0}. It then runs the tasks in order.', host),
             {
               text: l10n.t('If it is running, check that it finds itself in remote_servers.'),
               command: 'SELECT cluster, host_name, port FROM system.clusters WHERE is_local',

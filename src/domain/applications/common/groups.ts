@@ -1,5 +1,4 @@
 import { groupBy } from '../../common/groupBy';
-import type { Rule } from '../../findings/rule';
 
 /** A list with at least one item. */
 export type Group<T> = readonly [T, ...T[]];
@@ -14,9 +13,3 @@ export const distinct = <T>(items: Iterable<T>): T[] => [...new Set(items)];
 /** The largest value, or 0. Unlike `Math.max(...values)`, it takes a list of any length. */
 export const maxOf = <T>(items: readonly T[], valueOf: (item: T) => number): number =>
   items.reduce((max, item) => Math.max(max, valueOf(item)), 0);
-
-/** Turns a rule for one cluster into a rule for all of them. */
-export const forEach =
-  <T>(rule: Rule<T>): Rule<readonly T[]> =>
-  (clusters) =>
-    clusters.flatMap((cluster) => rule(cluster));

@@ -74,10 +74,16 @@ const ACL_CHANGED: Risk = {
 const MAX_SAMPLES = 3;
 
 /**
- * Reports every write to an application's internal state, unless its module knows that the write
- * is harmless. A list of known dangers would let through whatever nobody has thought of.
+ * Returns a guard that reports every write to an application's internal state, unless its module
+ * knows that it is harmless. A list of known dangers would let through what nobody has thought of.
  */
-export async function guardInternalState(
+export const guardStates =
+  (...states: readonly InternalState[]) =>
+  async (tree: PlannedTree, report: ReportRisk): Promise<void> => {
+    for (const state of states) await guardInternalState(state, tree, report);
+  };
+
+async function guardInternalState(
   state: InternalState,
   tree: PlannedTree,
   report: ReportRisk,

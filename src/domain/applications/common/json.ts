@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { isObject, type JsonObject } from '../../../base/json';
+import { isObject, type JsonObject, tryParseJson } from '../../../base/json';
 import { type Result, invalid } from '../../common/problem';
 import { decodeUtf8 } from '../../common/textCoding';
 import { isGzip } from '../../znodes/text';
@@ -48,13 +48,8 @@ export function textField(object: unknown, name: string): string | undefined {
 
 /** Parses a value as a JSON object. Returns undefined for anything else. */
 export function parseJsonObject(text: string | undefined): JsonObject | undefined {
-  if (text === undefined) return undefined;
-  try {
-    const value: unknown = JSON.parse(text.trim());
-    return isObject(value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = tryParseJson(text?.trim() ?? '');
+  return isObject(value) ? value : undefined;
 }
 
 /** The properties of a parsed JSON object; none for any other value. */

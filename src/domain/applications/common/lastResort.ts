@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { RemedyStep } from '../../findings/finding';
+import type { RuleStep } from '../../findings/rule';
 
 /** Steps that can lose data, and what must come before them. */
 export interface LastResort {
@@ -15,13 +15,13 @@ export interface LastResort {
  * then the loss. A test keeps applications from marking a step as destructive anywhere else.
  */
 export function withLastResort(
-  harmless: readonly [RemedyStep, ...RemedyStep[]],
+  harmless: readonly [RuleStep, ...RuleStep[]],
   lastResort: LastResort | undefined,
-): RemedyStep[] {
+): RuleStep[] {
   if (!lastResort) return [...harmless];
   return [
     ...harmless,
-    { text: l10n.t('Before you go further: {0} {1}', lastResort.confirm, lastResort.copy) },
+    l10n.t('Before you go further: {0} {1}', lastResort.confirm, lastResort.copy),
     ...lastResort.steps.map(({ loss, ...step }) => ({ ...step, destroys: loss })),
   ];
 }

@@ -1,7 +1,17 @@
 import * as l10n from '@vscode/l10n';
-import type { RemedyStep, Severity } from '../../findings/finding';
-import type { RuleFinding } from '../../findings/rule';
+import type { Severity, Report } from '../../findings/finding';
+import {
+  type RuleFinding,
+  type RuleOutcome,
+  type Rules,
+  type Rule,
+  runRules,
+  type RuleStep,
+} from '../../findings/rule';
+import { displayName } from '../../znodes/displayName';
 import type { ZPath } from '../../znodes/path';
+import type { Root } from '../application';
+import { ApplicationTree } from './applicationTree';
 import { formatDuration, listNames, nameFirst } from './text';
 
 /** Our choice: how long a state that should be brief may last. */
@@ -16,7 +26,7 @@ interface Subject {
   readonly severity: Severity;
   /** The effect on the application, in full sentences. */
   readonly effect: string;
-  readonly remedy: readonly RemedyStep[];
+  readonly remedy: readonly RuleStep[];
 }
 
 /** Reports a value that names something that doesn't exist. */
@@ -24,21 +34,19 @@ export function reportMissing(
   targets: readonly string[],
   exists: (target: string) => boolean,
   { subject, path, severity, effect, remedy }: Subject,
-): RuleFinding[] {
+): RuleFinding | [] {
   const absent = targets.filter((target) => !exists(target));
   if (absent.length === 0) return [];
-  return [
-    {
-      severity,
-      // The reference and its target are written, and read, at different times.
-      mayBeHandover: true,
-      title: l10n.t('{0} refers to {1}, which does not exist', subject, nameFirst(absent)),
-      shortTitle: l10n.t('Broken reference'),
-      evidence: l10n.t('Missing: {0}. {1}', listNames(absent), effect),
-      remedy,
-      paths: [path],
-    },
-  ];
+  return {
+    severity,
+    // The reference and its target are written, and read, at different times.
+    mayBeHandover: true,
+    title: l10n.t('{0} refers to {1}, which does not exist', subject, nameFirst(absent)),
+    shortTitle: l10n.t('Broken reference'),
+    evidence: l10n.t('Missing: {0}. {1}', listNames(absent), effect),
+    remedy,
+    paths: [path],
+  };
 }
 
 /**
@@ -54,3 +62,41 @@ export function reportLasting(
   const shortTitle = l10n.t('Pending for {0}', formatDuration(ageMs));
   return [{ severity, title, shortTitle, evidence: effect, remedy, paths: [path] }];
 }
+
+/**
+ * Reports an application of which no process is registered. ZooKeeper can't show whether that is
+ * an outage, maintenance or leftover znodes, so the check neither passes nor fails.
+ */
+export function reportStopped(
+  application: string,
+  path: ZPath,
+  evidence: string,
+  remedy: readonly RuleStep[],
+  { paths = [path], mayBeHandover }: Pick<RuleFinding, 'paths' | 'mayBeHandover'> = {},
+): RuleOutcome[] {
+  const title = l10n.t('{0} in {1} is not connected', application, displayName(path));
+  const reason = l10n.t(
+    'Nothing is registered as running in {0}. If that is intended, check only the subtrees in use.',
+    displayName(path),
+  );
+  return [
+    { severity: 'info', title, evidence, remedy, paths, mayBeHandover },
+    { subject: application, reason, isEssential: true, paths },
+  ];
+}
+
+/** Turns a rule for one cluster into a rule for all of them. */
+export const forEach =
+  <T>(rule: Rule<T>): Rule<readonly T[]> =>
+  (clusters) =>
+    clusters.flatMap((cluster) => rule(cluster));
+
+/** Returns an application's `diagnose`, which reads each root and runs the rules on them all. */
+export const diagnoseWith =
+  <T>(
+    system: string,
+    read: (root: Root, tree: ApplicationTree) => Promise<T | undefined>,
+    rules: Rules<readonly T[]>,
+  ) =>
+  async (roots: readonly Root[], tree: ApplicationTree): Promise<Report> =>
+    runRules(system, rules, await tree.readEach(roots, (root) => read(root, tree)));

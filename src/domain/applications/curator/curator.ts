@@ -46,7 +46,7 @@ async function checkQueue({ path, children }: Root, tree: ApplicationTree): Prom
     path,
     severity: 'info',
     effect: l10n.t('Its consumers are stopped or behind, or the queue is no longer used.'),
-    remedy: [{ text: l10n.t('Check that a consumer is running.') }],
+    remedy: [l10n.t('Check that a consumer is running.')],
   });
 }
 

@@ -165,16 +165,10 @@ function explain({ cause }: BlockedLock, sessions: string): Pick<RuleFinding, 'c
         l10n.t('If this is a leader election, waiting is normal.'),
       ),
       remedy: [
-        {
-          text: l10n.t(
-            "Take a thread dump of the holder's process. It may be waiting for its own lock.",
-          ),
-        },
-        {
-          text: l10n.t(
-            "If the holder is stuck, restart its process. Don't delete its znode: two processes would then hold the lock.",
-          ),
-        },
+        l10n.t("Take a thread dump of the holder's process. It may be waiting for its own lock."),
+        l10n.t(
+          "If the holder is stuck, restart its process. Don't delete its znode: two processes would then hold the lock.",
+        ),
       ],
     };
   }
@@ -185,18 +179,15 @@ function explain({ cause }: BlockedLock, sessions: string): Pick<RuleFinding, 'c
         : l10n.t(
             'That znode is persistent, perhaps from an import or copy, so no session will release it.',
           ),
-    remedy: withLastResort(
-      [{ text: l10n.t("Keep other znodes and locks out of the lock's path.") }],
-      {
-        confirm: l10n.t('Find out what created that znode, and confirm that nothing uses it.'),
-        copy: exportZnodes(),
-        steps: [
-          {
-            text: l10n.t('Delete the blocking znode.'),
-            loss: l10n.t('Its data is lost, and any locks below it are broken.'),
-          },
-        ],
-      },
-    ),
+    remedy: withLastResort([l10n.t("Keep other znodes and locks out of the lock's path.")], {
+      confirm: l10n.t('Find out what created that znode, and confirm that nothing uses it.'),
+      copy: exportZnodes(),
+      steps: [
+        {
+          text: l10n.t('Delete the blocking znode.'),
+          loss: l10n.t('Its data is lost, and any locks below it are broken.'),
+        },
+      ],
+    }),
   };
 }

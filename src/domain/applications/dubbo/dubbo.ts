@@ -10,11 +10,16 @@ import type { Application, Description, Row } from '../application';
 import { type ApplicationTree, below } from '../common/applicationTree';
 import type { ChildInput, MemberDraft, MemberFormat } from '../common/memberFormat';
 import { facts } from '../common/text';
-import { NO_PROVIDER } from './failedConsumer';
-import { noProvider } from './noProvider';
-import { providerPersistent, providerUnreachableAddress } from './providerRules';
 import { isDubbo, parseRegistration, ServiceReader } from './read';
-import { addressOf, ENCODED_URL, parameterOf, isSwitchedOff, parseServiceUrl } from './serviceUrl';
+import { noProvider, providerPersistent, providerUnreachableAddress } from './rules';
+import {
+  NO_PROVIDER,
+  addressOf,
+  ENCODED_URL,
+  parameterOf,
+  isSwitchedOff,
+  parseServiceUrl,
+} from './serviceUrl';
 
 const CATEGORIES = ['providers', 'consumers', 'configurators', 'routers'];
 

@@ -7,8 +7,8 @@ import type { Root } from '../application';
 import { type ApplicationTree, below, malformed, UnreadableZnode } from '../common/applicationTree';
 import { distinct } from '../common/groups';
 import { field } from '../common/json';
-import { parseFailedConsumer } from './failedConsumer';
 import {
+  parseFailedConsumer,
   addressOf,
   ENCODED_URL,
   listMismatches,

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import type { ReportRisk, Risk } from '../common/hazard';
+import type { Risk } from '../common/hazard';
 import {
-  guardInternalState,
   type InternalState,
   MAY_DISRUPT,
   MAY_LOSE_DATA,
   type WriteVerdict,
+  guardStates,
 } from '../common/internalState';
 import { field, jsonEntries, listDifferences, parseJsonObject } from '../common/json';
 import type { PlannedTree, RootedWrite } from '../common/plannedTree';
@@ -116,8 +116,7 @@ const METADATA: InternalState = {
 };
 
 /** Apache Kafka in ZooKeeper mode, up to version 3.9. */
-export const guardKafka = (tree: PlannedTree, report: ReportRisk): Promise<void> =>
-  guardInternalState(METADATA, tree, report);
+export const guardKafka = guardStates(METADATA);
 
 async function assess(write: RootedWrite, tree: PlannedTree, root: string): Promise<WriteVerdict> {
   const { kind, path, subpath } = write;

@@ -2,13 +2,12 @@ import * as l10n from '@vscode/l10n';
 import type { JsonObject } from '../../../base/json';
 import { formatCount } from '../../common/numbers';
 import { type Result, isProblems, invalid } from '../../common/problem';
-import { runRules } from '../../findings/rule';
 import { toAddress, parseAddress } from '../../znodes/connection/address';
 import type { Application, Description, Row } from '../application';
 import type { ApplicationTree } from '../common/applicationTree';
-import { forEach } from '../common/groups';
 import { field, readObject, textField } from '../common/json';
 import type { ChildInput, MemberDraft, MemberFormat } from '../common/memberFormat';
+import { forEach, diagnoseWith } from '../common/sharedRules';
 import { guardKafka } from './guard';
 import {
   INTERNAL_TOPICS,
@@ -87,12 +86,7 @@ export const kafka: Application = {
       ? (name) => OWNED.has(name)
       : undefined,
   describe: describeKafka,
-  diagnose: async (roots, tree) =>
-    runRules(
-      'kafka',
-      RULES,
-      await tree.readEach(roots, ({ path }) => readKafkaCluster(path, tree)),
-    ),
+  diagnose: diagnoseWith('kafka', ({ path }, tree) => readKafkaCluster(path, tree), RULES),
   guard: guardKafka,
   memberFormats: [BROKER_FORMAT, TOPIC_FORMAT],
 };

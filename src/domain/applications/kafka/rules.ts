@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { formatCount } from '../../common/numbers';
-import type { RuleFinding, RuleOutcome } from '../../findings/rule';
+import type { RuleFinding, RuleResult } from '../../findings/rule';
 import { below } from '../common/applicationTree';
 import { distinct, listGroups } from '../common/groups';
 import { withLastResort } from '../common/lastResort';
-import { reportStopped } from '../common/stopped';
+import { reportStopped } from '../common/sharedRules';
 import { listNames, nameFirst } from '../common/text';
 import { type KafkaCluster, isGone, listOutOfSync, type Partition } from './read';
 
@@ -19,30 +19,28 @@ export function noController({
   ids,
   controller,
   isKRaftController,
-}: KafkaCluster): RuleOutcome[] {
+}: KafkaCluster): RuleResult {
   if (ids.size === 0 && !isKRaftController) {
     const evidence = l10n.t('No broker is registered. They crashed, stopped, or moved to KRaft.');
     return reportStopped('Kafka', path, evidence, []);
   }
   if (controller !== undefined) return [];
-  return [
-    {
-      severity: 'error',
-      mayBeHandover: true,
-      title: l10n.t('Kafka has no controller'),
-      evidence: l10n.t(
-        'Brokers are registered ({0}), but none is the controller, so partitions get no new leaders.',
-        listIds([...ids]),
-      ),
-      cause: l10n.t('If this lasts, the brokers are frozen or not allowed to create the znode.'),
-      remedy: [{ text: l10n.t('Check controller.log on the brokers, then restart one of them.') }],
-      paths: [path, below(path, 'brokers', 'ids')],
-    },
-  ];
+  return {
+    severity: 'error',
+    mayBeHandover: true,
+    title: l10n.t('Kafka has no controller'),
+    evidence: l10n.t(
+      'Brokers are registered ({0}), but none is the controller, so partitions get no new leaders.',
+      listIds([...ids]),
+    ),
+    cause: l10n.t('If this lasts, the brokers are frozen or not allowed to create the znode.'),
+    remedy: [l10n.t('Check controller.log on the brokers, then restart one of them.')],
+    paths: [path, below(path, 'brokers', 'ids')],
+  };
 }
 
 /** Reports partitions without a live leader. */
-export function partitionOffline(cluster: KafkaCluster): RuleFinding[] {
+export function partitionOffline(cluster: KafkaCluster): RuleFinding | [] {
   const offline = cluster.partitions.filter(({ leader }) => isGone(leader, cluster));
   if (offline.length === 0) return [];
   const awaited = offline.flatMap(({ isr, replicas }) => (isr.length > 0 ? isr : replicas));
@@ -51,52 +49,47 @@ export function partitionOffline(cluster: KafkaCluster): RuleFinding[] {
     ({ isr, replicas }) =>
       isr.length > 0 && replicas.some((id) => !isr.includes(id) && !isGone(id, cluster)),
   );
-  return [
-    {
-      severity: 'error',
-      mayBeHandover: true,
-      title: l10n.t('No Kafka leader for {0}', nameFirst(namesOf(offline))),
-      shortTitle: l10n.t('Kafka partitions are offline'),
-      evidence: l10n.t(
-        'Offline partitions ({0}): {1}. They cannot be read or written.',
-        formatCount(offline.length),
-        listNames(namesOf(offline)),
-      ),
-      cause:
+  return {
+    severity: 'error',
+    mayBeHandover: true,
+    title: l10n.t('No Kafka leader for {0}', nameFirst(namesOf(offline))),
+    shortTitle: l10n.t('Kafka partitions are offline'),
+    evidence: l10n.t(
+      'Offline partitions ({0}): {1}. They cannot be read or written.',
+      formatCount(offline.length),
+      listNames(namesOf(offline)),
+    ),
+    cause:
+      gone.length > 0
+        ? l10n.t('The brokers that were last in sync are not registered: {0}.', listIds(gone))
+        : l10n.t('Their brokers are registered, so a log directory may have failed.'),
+    remedy: withLastResort(
+      [
         gone.length > 0
-          ? l10n.t('The brokers that were last in sync are not registered: {0}.', listIds(gone))
-          : l10n.t('Their brokers are registered, so a log directory may have failed.'),
-      remedy: withLastResort(
-        [
-          {
-            text:
-              gone.length > 0
-                ? l10n.t('Start these brokers: {0}.', listIds(gone))
-                : l10n.t("Check their brokers' logs and disks."),
-          },
-        ],
-        hasCandidate
-          ? {
-              confirm: l10n.t('Confirm that no in-sync replica can start with its log directory.'),
-              copy: l10n.t(
-                'Copy what is left of those directories: a broker that returns truncates them.',
-              ),
-              steps: [
-                {
-                  text: l10n.t(
-                    'If those brokers are gone for good, elect out-of-sync replicas. Fill in a broker address.',
-                  ),
-                  command:
-                    'kafka-leader-election.sh --bootstrap-server BROKER:PORT --election-type unclean --all-topic-partitions',
-                  loss: l10n.t('Messages that the new leaders lack are lost.'),
-                },
-              ],
-            }
-          : undefined,
-      ),
-      paths: pathsOf(offline),
-    },
-  ];
+          ? l10n.t('Start these brokers: {0}.', listIds(gone))
+          : l10n.t("Check their brokers' logs and disks."),
+      ],
+      hasCandidate
+        ? {
+            confirm: l10n.t('Confirm that no in-sync replica can start with its log directory.'),
+            copy: l10n.t(
+              'Copy what is left of those directories: a broker that returns truncates them.',
+            ),
+            steps: [
+              {
+                text: l10n.t(
+                  'If those brokers are gone for good, elect out-of-sync replicas. Fill in a broker address.',
+                ),
+                command:
+                  'kafka-leader-election.sh --bootstrap-server BROKER:PORT --election-type unclean --all-topic-partitions',
+                loss: l10n.t('Messages that the new leaders lack are lost.'),
+              },
+            ],
+          }
+        : undefined,
+    ),
+    paths: pathsOf(offline),
+  };
 }
 
 /** Reports online partitions with replicas out of sync, grouped by broker. */
@@ -124,11 +117,9 @@ export function partitionUnderReplicated(cluster: KafkaCluster): RuleFinding[] {
         ? l10n.t('The broker is not registered.')
         : l10n.t('The broker is catching up after a restart, or has a slow disk or network.'),
       remedy: [
-        {
-          text: isDown
-            ? l10n.t('Start these brokers: {0}.', id)
-            : l10n.t("Check their brokers' logs and disks."),
-        },
+        isDown
+          ? l10n.t('Start these brokers: {0}.', id)
+          : l10n.t("Check their brokers' logs and disks."),
       ],
       paths: pathsOf(group),
     };

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import type { ReportRisk, Risk } from '../common/hazard';
-import { guardInternalState, type InternalState, MAY_LOSE_DATA } from '../common/internalState';
+import type { Risk } from '../common/hazard';
+import { type InternalState, MAY_LOSE_DATA, guardStates } from '../common/internalState';
 import { parseJsonObject } from '../common/json';
 import type { PlannedTree, RootedWrite } from '../common/plannedTree';
 
@@ -72,8 +72,7 @@ const SCOPE: InternalState = {
 };
 
 /** Patroni. */
-export const guardPatroni = (tree: PlannedTree, report: ReportRisk): Promise<void> =>
-  guardInternalState(SCOPE, tree, report);
+export const guardPatroni = guardStates(SCOPE);
 
 async function isScope(tree: PlannedTree, scope: string): Promise<boolean> {
   if (!(await tree.has(`${scope}/members`))) return false;

@@ -1,22 +1,20 @@
 import * as l10n from '@vscode/l10n';
 import { bytes } from '../../common/numbers';
-import { type RuleFinding, runRules } from '../../findings/rule';
 import { displayName } from '../../znodes/displayName';
 import type { Application, Description, Row } from '../application';
 import type { ApplicationTree } from '../common/applicationTree';
-import { forEach } from '../common/groups';
-import { BRIEF_MS } from '../common/sharedRules';
-import { facts, formatDuration } from '../common/text';
+import { forEach, diagnoseWith } from '../common/sharedRules';
+import { facts } from '../common/text';
 import { guardPatroni } from './guard';
 import { isLagging, readMember, readPatroniCluster } from './read';
 import {
   leaderUnknown,
   memberLagging,
   noLeader,
-  type Observed,
   observePatroni,
   operationPending,
   paused,
+  memberState,
 } from './rules';
 
 const OWNED = ['members', 'config', 'leader', 'initialize', 'status', 'failover', 'sync'];
@@ -30,8 +28,6 @@ const RULES = {
   paused: forEach(paused),
 };
 
-const LEADER_ROLES = ['master', 'primary', 'standby_leader', 'standby-leader'];
-
 /** Patroni. A root is `<namespace>/<scope>`. The rules were verified with Patroni 3.0. */
 export const patroni: Application = {
   name: 'Patroni',
@@ -42,8 +38,7 @@ export const patroni: Application = {
     return isCluster ? (name) => OWNED.includes(name) : undefined;
   },
   describe: describePatroni,
-  diagnose: async (roots, tree) =>
-    runRules('patroni', RULES, await tree.readEach(roots, (root) => observePatroni(root, tree))),
+  diagnose: diagnoseWith('patroni', observePatroni, RULES),
   errors: [
     { pattern: /PAUSE: |Maintenance mode: on/, rules: ['paused'] },
     {
@@ -95,57 +90,4 @@ async function describePatroni(
     ),
     status: isLeader ? 'holder' : isLagging(member, cluster) ? 'problem' : undefined,
   };
-}
-
-/**
- * Reports each member that isn't running in its proper role. A state that is not known to pass by
- * itself is a fault. Without a leader, `noLeader` lists the states.
- */
-function memberState({ leader, members, scope, ttlMs }: Observed): RuleFinding[] {
-  if (leader === undefined) return [];
-  const graceMs = new Map([
-    ['starting', BRIEF_MS],
-    ['restarting', BRIEF_MS],
-    ['stopping', BRIEF_MS],
-    // A member stays registered after a clean stop, and publishes a new role a little late.
-    ['stopped', ttlMs],
-    ['running', ttlMs],
-    // Copying takes as long as the database is large.
-    ['creating replica', Infinity],
-  ]);
-  return members.flatMap(({ name, path, role, state, updatedMs }): RuleFinding[] => {
-    const isRival = state === 'running' && name !== leader && ['master', 'primary'].includes(role);
-    const hasProperRole = name === leader ? LEADER_ROLES.includes(role) : role === 'replica';
-    // An unreadable member is reported as such.
-    if (state === '?' || (state === 'running' && hasProperRole)) return [];
-    const member = displayName(name);
-    const isPassing = updatedMs < (graceMs.get(state) ?? 0);
-    return [
-      {
-        severity: isPassing ? 'info' : isRival || name === leader ? 'error' : 'warning',
-        title: isRival
-          ? l10n.t('Patroni member {0} is a primary without the leader lock', member)
-          : l10n.t(
-              'Patroni member {0} reports "{1}"',
-              member,
-              displayName(state === 'running' ? role : state, 40),
-            ),
-        shortTitle: l10n.t('Patroni member is not ready'),
-        evidence: l10n.t(
-          'It published this {0} ago. The leader of {1} is {2}.',
-          formatDuration(updatedMs),
-          displayName(scope),
-          displayName(leader),
-        ),
-        remedy: [
-          {
-            text: isRival
-              ? l10n.t('If both accept writes, keep clients away from {0}.', member)
-              : l10n.t('Check the PostgreSQL log on {0}.', member),
-          },
-        ],
-        paths: [path],
-      },
-    ];
-  });
 }

@@ -1,16 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import { bytes } from '../../common/numbers';
-import type { RemedyStep } from '../../findings/finding';
-import type { RuleFinding, RuleOutcome } from '../../findings/rule';
+import type { RuleFinding, RuleResult, RuleStep } from '../../findings/rule';
 import { displayName } from '../../znodes/displayName';
 import type { Root } from '../application';
 import { type ApplicationTree, below } from '../common/applicationTree';
 import { command, type Quoted, shellWord } from '../common/commands';
 import { textField } from '../common/json';
 import { exportZnodes, type LastResort, withLastResort } from '../common/lastResort';
-import { BRIEF_MS, reportLasting, reportMissing } from '../common/sharedRules';
-import { reportStopped } from '../common/stopped';
-import { listItems, sentences } from '../common/text';
+import { BRIEF_MS, reportLasting, reportMissing, reportStopped } from '../common/sharedRules';
+import { listItems, sentences, formatDuration } from '../common/text';
 import {
   type PatroniCluster,
   isLagging,
@@ -33,6 +31,8 @@ const FAILOVER_MS = 3_000;
 
 /** Patroni's default `loop_wait`, at which members publish their positions, plus a second. */
 const PUBLISH_MS = 11_000;
+
+const LEADER_ROLES = ['master', 'primary', 'standby_leader', 'standby-leader'];
 
 const UNKNOWN_MEMBER = {
   state: '?',
@@ -124,10 +124,10 @@ function target({ scope, group }: PatroniCluster): Quoted {
   return name && group !== undefined ? { quoted: `${name.quoted} --group ${group}` } : name;
 }
 
-const startPrimary = (): RemedyStep => ({ text: l10n.t('Start Patroni on the last primary.') });
+const startPrimary = (): RuleStep => l10n.t('Start Patroni on the last primary.');
 
 /** Without a leader, resuming promotes a replica. */
-const resume = (cluster: PatroniCluster): RemedyStep => ({
+const resume = (cluster: PatroniCluster): RuleStep => ({
   text:
     cluster.leader === undefined
       ? l10n.t(
@@ -138,7 +138,7 @@ const resume = (cluster: PatroniCluster): RemedyStep => ({
 });
 
 /** Reports a cluster without a primary, or that it is stopped or changing its primary. */
-export function noLeader(cluster: Observed): RuleOutcome[] {
+export function noLeader(cluster: Observed): RuleResult {
   const { members, path, transition } = cluster;
   const isSwitching = transition === 'switchover' && members.length > 0;
   if (cluster.leader !== undefined || !cluster.isInitialized || isSwitching) return [];
@@ -157,25 +157,23 @@ export function noLeader(cluster: Observed): RuleOutcome[] {
         : l10n.t('No member is registered. PostgreSQL may still run without Patroni.');
     return reportStopped('Patroni', path, evidence, [startPrimary()]);
   }
-  return [
-    {
-      severity: transition === 'failover' ? 'info' : 'error',
-      title: l10n.t('Patroni cluster {0} has no leader', scope),
-      shortTitle: l10n.t('Patroni has no leader'),
-      evidence: sentences(
-        l10n.t(
-          'No member holds the leader lock. Writes fail, unless PostgreSQL on the last primary still runs without Patroni.',
-        ),
-        l10n.t('Members: {0}.', states),
+  return {
+    severity: transition === 'failover' ? 'info' : 'error',
+    title: l10n.t('Patroni cluster {0} has no leader', scope),
+    shortTitle: l10n.t('Patroni has no leader'),
+    evidence: sentences(
+      l10n.t(
+        'No member holds the leader lock. Writes fail, unless PostgreSQL on the last primary still runs without Patroni.',
       ),
-      cause: explainNoLeader(cluster, members.every(isEmpty)),
-      remedy: withLastResort(
-        [startPrimary(), ...(cluster.isPaused ? [resume(cluster)] : [])],
-        members.every(isEmpty) ? startOver(cluster) : promote(cluster),
-      ),
-      paths: [path],
-    },
-  ];
+      l10n.t('Members: {0}.', states),
+    ),
+    cause: explainNoLeader(cluster, members.every(isEmpty)),
+    remedy: withLastResort(
+      [startPrimary(), ...(cluster.isPaused ? [resume(cluster)] : [])],
+      members.every(isEmpty) ? startOver(cluster) : promote(cluster),
+    ),
+    paths: [path],
+  };
 }
 
 function promote(cluster: Observed): LastResort | undefined {
@@ -262,7 +260,7 @@ export function memberLagging(cluster: Observed): RuleFinding[] {
       cause: l10n.t('Its replication is interrupted or too slow.'),
       // Without a primary, this member may hold the only copy of the data.
       remedy: withLastResort(
-        [{ text: l10n.t('Check the PostgreSQL log on {0}.', name) }],
+        [l10n.t('Check the PostgreSQL log on {0}.', name)],
         cluster.leader === undefined ? undefined : reinit,
       ),
       paths: [member.path],
@@ -271,7 +269,7 @@ export function memberLagging(cluster: Observed): RuleFinding[] {
 }
 
 /** Reports a leader lock that no member holds, such as a restored one. */
-export function leaderUnknown({ path, scope, leader, members }: Observed): RuleFinding[] {
+export function leaderUnknown({ path, scope, leader, members }: Observed): RuleFinding | [] {
   return reportMissing(
     leader === undefined ? [] : [leader],
     (name) => members.some((member) => member.name === name),
@@ -289,7 +287,7 @@ export function leaderUnknown({ path, scope, leader, members }: Observed): RuleF
 export function operationPending(cluster: Observed): RuleFinding[] {
   const { path, leader, members } = cluster;
   const scope = displayName(cluster.scope);
-  const remedy = [{ text: l10n.t("Check the members' Patroni logs.") }];
+  const remedy = [l10n.t("Check the members' Patroni logs.")];
   // A bootstrap from a backup takes as long as the database is large.
   const isStalled =
     members.length > 0 && members.every(({ state }) => /stopped|failed/.test(state));
@@ -311,16 +309,63 @@ export function operationPending(cluster: Observed): RuleFinding[] {
 }
 
 /** Reports maintenance mode. */
-export function paused(cluster: Observed): RuleFinding[] {
+export function paused(cluster: Observed): RuleFinding | [] {
   if (!cluster.isPaused) return [];
-  return [
-    {
-      severity: cluster.members.length > 0 ? 'warning' : 'info',
-      title: l10n.t('Patroni cluster {0} is paused', displayName(cluster.scope)),
-      shortTitle: l10n.t('Patroni is paused'),
-      evidence: l10n.t('Maintenance mode is on, so no replica takes over if the primary fails.'),
-      remedy: [...(cluster.leader === undefined ? [startPrimary()] : []), resume(cluster)],
-      paths: [below(cluster.path, 'config')],
-    },
-  ];
+  return {
+    severity: cluster.members.length > 0 ? 'warning' : 'info',
+    title: l10n.t('Patroni cluster {0} is paused', displayName(cluster.scope)),
+    shortTitle: l10n.t('Patroni is paused'),
+    evidence: l10n.t('Maintenance mode is on, so no replica takes over if the primary fails.'),
+    remedy: [...(cluster.leader === undefined ? [startPrimary()] : []), resume(cluster)],
+    paths: [below(cluster.path, 'config')],
+  };
+}
+
+/**
+ * Reports each member that isn't running in its proper role. A state that is not known to pass by
+ * itself is a fault. Without a leader, `noLeader` lists the states.
+ */
+export function memberState({ leader, members, scope, ttlMs }: Observed): RuleFinding[] {
+  if (leader === undefined) return [];
+  const graceMs = new Map([
+    ['starting', BRIEF_MS],
+    ['restarting', BRIEF_MS],
+    ['stopping', BRIEF_MS],
+    // A member stays registered after a clean stop, and publishes a new role a little late.
+    ['stopped', ttlMs],
+    ['running', ttlMs],
+    // Copying takes as long as the database is large.
+    ['creating replica', Infinity],
+  ]);
+  return members.flatMap(({ name, path, role, state, updatedMs }): RuleFinding | [] => {
+    const isRival = state === 'running' && name !== leader && ['master', 'primary'].includes(role);
+    const hasProperRole = name === leader ? LEADER_ROLES.includes(role) : role === 'replica';
+    // An unreadable member is reported as such.
+    if (state === '?' || (state === 'running' && hasProperRole)) return [];
+    const member = displayName(name);
+    const isPassing = updatedMs < (graceMs.get(state) ?? 0);
+    return {
+      severity: isPassing ? 'info' : isRival || name === leader ? 'error' : 'warning',
+      title: isRival
+        ? l10n.t('Patroni member {0} is a primary without the leader lock', member)
+        : l10n.t(
+            'Patroni member {0} reports "{1}"',
+            member,
+            displayName(state === 'running' ? role : state, 40),
+          ),
+      shortTitle: l10n.t('Patroni member is not ready'),
+      evidence: l10n.t(
+        'It published this {0} ago. The leader of {1} is {2}.',
+        formatDuration(updatedMs),
+        displayName(scope),
+        displayName(leader),
+      ),
+      remedy: [
+        isRival
+          ? l10n.t('If both accept writes, keep clients away from {0}.', member)
+          : l10n.t('Check the PostgreSQL log on {0}.', member),
+      ],
+      paths: [path],
+    };
+  });
 }

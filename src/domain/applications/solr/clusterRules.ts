@@ -4,12 +4,12 @@ import type { RuleFinding } from '../../findings/rule';
 import { displayName } from '../../znodes/displayName';
 import { ROOT } from '../../znodes/path';
 import { below } from '../common/applicationTree';
-import { command, shellWord } from '../common/commands';
+import { command, shellWord, shellUrl } from '../common/commands';
 import { distinct, listGroups, maxOf } from '../common/groups';
 import { reportMissing } from '../common/sharedRules';
 import { formatDuration, listNames, nameFirst, sentences } from '../common/text';
-import { callApi } from './commands';
 import type { SolrCluster } from './read';
+import { parseNodeName } from './state';
 
 /** Our choice. A healthy overseer takes a message within milliseconds. */
 const BACKLOG_MS = 60_000;
@@ -65,49 +65,40 @@ export function aliasBroken({
         path: below(path, 'aliases.json'),
         severity: liveNodes.size > 0 ? 'warning' : 'info',
         effect: l10n.t('Requests to the alias fail.'),
-        remedy: [
-          { text: l10n.t('Restore the collection, or redefine the alias with CREATEALIAS.') },
-        ],
+        remedy: [l10n.t('Restore the collection, or redefine the alias with CREATEALIAS.')],
       },
     ),
   );
 }
 
 /** Reports a running cluster without an overseer. */
-export function overseerMissing({ path, liveNodes, overseer }: SolrCluster): RuleFinding[] {
+export function overseerMissing({ path, liveNodes, overseer }: SolrCluster): RuleFinding | [] {
   if (liveNodes.size === 0 || !overseer || overseer.node !== undefined) return [];
   const { firstCandidate, queued } = overseer;
-  return [
-    {
-      severity: 'error',
-      mayBeHandover: true,
-      title: l10n.t('Solr has no overseer'),
-      evidence: sentences(
-        l10n.t(
-          'Nodes are live, but overseer_elect/leader does not exist. Collections API calls time out, and replica states are not updated.',
-        ),
-        queued > 0 && l10n.t('Queued messages: {0}.', formatCount(queued)),
+  return {
+    severity: 'error',
+    mayBeHandover: true,
+    title: l10n.t('Solr has no overseer'),
+    evidence: sentences(
+      l10n.t(
+        'Nodes are live, but overseer_elect/leader does not exist. Collections API calls time out, and replica states are not updated.',
       ),
-      remedy: [
-        {
-          text:
-            firstCandidate === undefined
-              ? l10n.t(
-                  'No node is in the election. Start one whose roles allow it to be the overseer.',
-                )
-              : l10n.t(
-                  'Restart Solr on {0}, which is first in the election.',
-                  displayName(firstCandidate),
-                ),
-        },
-      ],
-      paths: [below(path, 'overseer_elect')],
-    },
-  ];
+      queued > 0 && l10n.t('Queued messages: {0}.', formatCount(queued)),
+    ),
+    remedy: [
+      firstCandidate === undefined
+        ? l10n.t('No node is in the election. Start one whose roles allow it to be the overseer.')
+        : l10n.t(
+            'Restart Solr on {0}, which is first in the election.',
+            displayName(firstCandidate),
+          ),
+    ],
+    paths: [below(path, 'overseer_elect')],
+  };
 }
 
 /** Reports an overseer that doesn't take its messages. A missing one has its own rule. */
-export function overseerBacklog({ overseer }: SolrCluster): RuleFinding[] {
+export function overseerBacklog({ overseer }: SolrCluster): RuleFinding | [] {
   if (overseer?.node === undefined) return [];
   // Calls on one collection run in turn, so they also wait behind a long call.
   const busy = new Set(
@@ -127,40 +118,34 @@ export function overseerBacklog({ overseer }: SolrCluster): RuleFinding[] {
   );
   const node = displayName(overseer.node);
   const age = formatDuration(maxOf(waiting, ({ ageMs }) => ageMs));
-  return [
-    {
-      severity: isBehindLongCall ? 'info' : 'warning',
-      title:
-        isBehindLongCall || mayBeRunning
-          ? l10n.t('A call to Solr overseer {0} is unfinished after {1}', node, age)
-          : l10n.t('Solr overseer {0} is {1} behind', node, age),
-      shortTitle: l10n.t('Solr calls are waiting'),
-      evidence: sentences(
-        l10n.t('Queued messages: {0}.', formatCount(overseer.queued)),
-        l10n.t(
-          'These have waited up to {0}: {1}.',
-          age,
-          listNames(waiting.map(({ operation }) => operation)),
-        ),
+  return {
+    severity: isBehindLongCall ? 'info' : 'warning',
+    title:
+      isBehindLongCall || mayBeRunning
+        ? l10n.t('A call to Solr overseer {0} is unfinished after {1}', node, age)
+        : l10n.t('Solr overseer {0} is {1} behind', node, age),
+    shortTitle: l10n.t('Solr calls are waiting'),
+    evidence: sentences(
+      l10n.t('Queued messages: {0}.', formatCount(overseer.queued)),
+      l10n.t(
+        'These have waited up to {0}: {1}.',
+        age,
+        listNames(waiting.map(({ operation }) => operation)),
       ),
-      cause: isBehindLongCall
-        ? l10n.t('The overseer is active, so a long call is probably still running.')
-        : l10n.t('The overseer is frozen or overloaded, or a long call is still running.'),
-      remedy: isBehindLongCall
-        ? [{ text: l10n.t("Unless the call is still running, check the overseer's log.") }]
-        : [
-            {
-              text: l10n.t('Check whether Solr on {0} is suspended or in a long GC pause.', node),
-            },
-            {
-              text: l10n.t(
-                'If it does not respond, stop it. Another node takes over when its session expires.',
-              ),
-            },
-          ],
-      paths: distinct(waiting.map(({ queue }) => queue)),
-    },
-  ];
+    ),
+    cause: isBehindLongCall
+      ? l10n.t('The overseer is active, so a long call is probably still running.')
+      : l10n.t('The overseer is frozen or overloaded, or a long call is still running.'),
+    remedy: isBehindLongCall
+      ? [l10n.t("Unless the call is still running, check the overseer's log.")]
+      : [
+          l10n.t('Check whether Solr on {0} is suspended or in a long GC pause.', node),
+          l10n.t(
+            'If it does not respond, stop it. Another node takes over when its session expires.',
+          ),
+        ],
+    paths: distinct(waiting.map(({ queue }) => queue)),
+  };
 }
 
 /** Reports nodes that formed an empty cluster while another cluster is missing them. */
@@ -174,32 +159,43 @@ export function wrongChroot(clusters: readonly SolrCluster[]): RuleFinding[] {
       shards.flatMap((shard) => shard.replicas),
     );
     const absent = new Set(replicas.filter(({ isLive }) => !isLive).map(({ node }) => node));
-    return empty.flatMap((stray): RuleFinding[] => {
+    return empty.flatMap((stray): RuleFinding | [] => {
       const nodes = [...stray.liveNodes].filter((node) => absent.has(node)).sort();
       if (nodes.length === 0) return [];
       const chroot = displayName(home.chroot);
-      return [
-        {
-          severity: 'error',
-          title: l10n.t('Solr node {0} uses the wrong chroot', nameFirst(nodes)),
-          shortTitle: l10n.t('Solr uses the wrong chroot'),
-          evidence: l10n.t(
-            '{0} joined an empty cluster in {1}, but has replicas in {2}.',
-            listNames(nodes),
-            displayName(stray.chroot),
+      return {
+        severity: 'error',
+        title: l10n.t('Solr node {0} uses the wrong chroot', nameFirst(nodes)),
+        shortTitle: l10n.t('Solr uses the wrong chroot'),
+        evidence: l10n.t(
+          '{0} joined an empty cluster in {1}, but has replicas in {2}.',
+          listNames(nodes),
+          displayName(stray.chroot),
+          chroot,
+        ),
+        remedy: [
+          l10n.t(
+            'Set the chroot in ZK_HOST (zkHost) to {0} and restart Solr. The indexes are still on disk.',
             chroot,
           ),
-          remedy: [
-            {
-              text: l10n.t(
-                'Set the chroot in ZK_HOST (zkHost) to {0} and restart Solr. The indexes are still on disk.',
-                chroot,
-              ),
-            },
-          ],
-          paths: nodes.map((node) => below(stray.path, 'live_nodes', node)),
-        },
-      ];
+        ],
+        paths: nodes.map((node) => below(stray.path, 'live_nodes', node)),
+      };
     });
   });
+}
+
+/**
+ * A Collections API call to a live node; undefined if there is none. The URL is built from the
+ * node's name, because `base_url` could be anything.
+ */
+export function callApi(
+  cluster: SolrCluster,
+  parameters: Readonly<Record<string, string>>,
+): string | undefined {
+  const [node] = [...cluster.liveNodes].sort().flatMap((name) => parseNodeName(name) ?? []);
+  if (!node || !/^[\w.-]*$/.test(node.context)) return undefined;
+  const scheme = cluster.collections[0]?.shards[0]?.replicas[0]?.usesTls ? 'https' : 'http';
+  const base = [`${scheme}:/`, node.address, node.context].filter(Boolean).join('/');
+  return command`curl ${shellUrl(`${base}/admin/collections`, parameters)}`;
 }

@@ -3,11 +3,11 @@ import { isObject } from '../../../base/json';
 import type { ReportRisk, Risk } from '../common/hazard';
 import {
   type Effect,
-  guardInternalState,
   type InternalState,
   MAY_DISRUPT,
   MAY_LOSE_DATA,
   type WriteVerdict,
+  guardStates,
 } from '../common/internalState';
 import { field, listDifferences, parseJsonObject } from '../common/json';
 import type { PlannedTree, RootedWrite } from '../common/plannedTree';
@@ -170,7 +170,7 @@ const ESSENTIAL_FILES = ['solrconfig.xml', 'managed-schema.xml', 'managed-schema
 
 /** SolrCloud. The long tests try every verdict other than data loss on Solr 9.10. */
 export async function guardSolr(tree: PlannedTree, report: ReportRisk): Promise<void> {
-  await guardInternalState(CLUSTER, tree, report);
+  await guardStates(CLUSTER)(tree, report);
   await guardConfigSets(tree, report);
 }
 

@@ -1,12 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { formatCount } from '../../common/numbers';
-import type { RemedyStep } from '../../findings/finding';
-import type { RuleFinding, RuleOutcome } from '../../findings/rule';
+import type { RuleFinding, RuleResult, RuleStep } from '../../findings/rule';
 import { displayName } from '../../znodes/displayName';
 import { below } from '../common/applicationTree';
-import { distinct, listGroups } from '../common/groups';
+import { distinct, listGroups, maxOf } from '../common/groups';
 import { type LastResort, withLastResort } from '../common/lastResort';
-import { reportStopped } from '../common/stopped';
+import { reportStopped } from '../common/sharedRules';
 import {
   formatDuration,
   listItems,
@@ -15,24 +14,23 @@ import {
   nameFirst,
   sentences,
 } from '../common/text';
-import { callApi } from './commands';
+import { callApi } from './clusterRules';
 import { type SolrCluster, type ElectedShard, isDown, type SolrReplica, type Shard } from './read';
 
-// Each shard appears in only the most severe of the three rules that applies to it.
+// Each shard appears in only the most severe of the first three rules that applies to it.
 
 const shardsOf = (cluster: SolrCluster): ElectedShard[] =>
   cluster.collections.flatMap(({ shards }) => shards);
 const hasLiveReplica = (shard: Shard): boolean => shard.replicas.some(({ isLive }) => isLive);
 const nameOf = (shard: Shard): string => `${shard.collection}/${shard.name}`;
 const pathsOf = (shards: readonly Shard[]) => distinct(shards.map(({ path }) => path));
-const startNodes = (nodes: readonly string[]): RemedyStep => ({
-  text: l10n.t('Start Solr on {0}.', listNames(nodes)),
-});
+const startNodes = (nodes: readonly string[]): RuleStep =>
+  l10n.t('Start Solr on {0}.', listNames(nodes));
 
 const copyIndexes = (): string => l10n.t("Copy what is left of each replica's data directory.");
 
 /** Lists names by collection: `logs (shard1, shard2), products (shard1)`. */
-export function listByCollection(items: readonly { collection: string; name: string }[]): string {
+function listByCollection(items: readonly { collection: string; name: string }[]): string {
   return listItems(
     listGroups(items, ({ collection }) => collection),
     (group) => `${displayName(group[0].collection)} (${listNames(group.map(({ name }) => name))})`,
@@ -40,7 +38,7 @@ export function listByCollection(items: readonly { collection: string; name: str
 }
 
 /** Reports shards that have no replica on a live node, or that the whole cluster is stopped. */
-export function shardWithoutReplica(cluster: SolrCluster): RuleOutcome[] {
+export function shardWithoutReplica(cluster: SolrCluster): RuleResult {
   const shards = shardsOf(cluster).filter((shard) => !hasLiveReplica(shard));
   if (shards.length === 0) return [];
   const replicas = shards.flatMap((shard) => shard.replicas);
@@ -48,7 +46,7 @@ export function shardWithoutReplica(cluster: SolrCluster): RuleOutcome[] {
   const start =
     nodes.length > 0
       ? startNodes(nodes)
-      : { text: l10n.t("Check the overseer's log for what removed the replicas.") };
+      : l10n.t("Check the overseer's log for what removed the replicas.");
   const isEmpty = cluster.liveNodes.size === 0;
   // Nodes that stop together leave their replicas active, but unlike a crash they queue `downnode`.
   const hasCrashed =
@@ -59,26 +57,24 @@ export function shardWithoutReplica(cluster: SolrCluster): RuleOutcome[] {
     return reportStopped('Solr', cluster.path, evidence, [start]);
   }
   const [first] = shards as [ElectedShard];
-  return [
-    {
-      severity: 'error',
-      title: l10n.t('No live Solr replica for {0}', nameFirst(shards.map(nameOf))),
-      shortTitle: l10n.t('Solr shard is offline'),
-      evidence: l10n.t(
-        'These shards have no replica on a live node, so queries and updates fail: {0}.',
-        listByCollection(shards),
-      ),
-      cause: isEmpty
-        ? l10n.t(
-            'Replicas are marked active but no node is live: the nodes crashed or lost their connection.',
-          )
-        : nodes.length > 0
-          ? l10n.t('Their nodes are not live: {0}.', listNames(nodes))
-          : undefined,
-      remedy: withLastResort([start], isEmpty ? undefined : replaceReplicas(cluster, first)),
-      paths: pathsOf(shards),
-    },
-  ];
+  return {
+    severity: 'error',
+    title: l10n.t('No live Solr replica for {0}', nameFirst(shards.map(nameOf))),
+    shortTitle: l10n.t('Solr shard is offline'),
+    evidence: l10n.t(
+      'These shards have no replica on a live node, so queries and updates fail: {0}.',
+      listByCollection(shards),
+    ),
+    cause: isEmpty
+      ? l10n.t(
+          'Replicas are marked active but no node is live: the nodes crashed or lost their connection.',
+        )
+      : nodes.length > 0
+        ? l10n.t('Their nodes are not live: {0}.', listNames(nodes))
+        : undefined,
+    remedy: withLastResort([start], isEmpty ? undefined : replaceReplicas(cluster, first)),
+    paths: pathsOf(shards),
+  };
 }
 
 /**
@@ -146,12 +142,10 @@ export function shardWithoutLeader(cluster: SolrCluster): RuleFinding[] {
         [
           awaited.length > 0
             ? startNodes(awaited)
-            : {
-                text: l10n.t(
-                  'If this lasts over a minute, check the log on {0} and restart Solr there.',
-                  listNames(candidates.map(({ node }) => node)),
-                ),
-              },
+            : l10n.t(
+                'If this lasts over a minute, check the log on {0} and restart Solr there.',
+                listNames(candidates.map(({ node }) => node)),
+              ),
         ],
         {
           confirm: l10n.t(
@@ -231,13 +225,13 @@ export function replicaDown(cluster: SolrCluster): RuleFinding[] {
   });
 }
 
-function remedyReplica(cluster: SolrCluster, replica: SolrReplica, shard: Shard): RemedyStep[] {
+function remedyReplica(cluster: SolrCluster, replica: SolrReplica, shard: Shard): RuleStep[] {
   if (replica.isLive) {
     const text = l10n.t(
       'If they stay down, fix the logged error and restart Solr on {0}. RELOAD does not revive a failed core.',
       displayName(replica.node),
     );
-    return [{ text }];
+    return [text];
   }
   const target = { collection: shard.collection, shard: shard.name };
   return withLastResort(
@@ -260,4 +254,84 @@ function remedyReplica(cluster: SolrCluster, replica: SolrReplica, shard: Shard)
       ],
     },
   );
+}
+
+/** Our choice: how long a core may take to catch up after it loads. */
+const RECOVERY_MS = 300_000;
+
+/** Reports recovering replicas, grouped by node. Those that just loaded are only noted. */
+export function replicaRecovering({ collections }: SolrCluster): RuleFinding[] {
+  const replicas = collections
+    .flatMap(({ shards }) => shards)
+    .flatMap(({ recovering, collection, path }) =>
+      recovering.map((replica) => ({ ...replica, collection, path })),
+    );
+  return listGroups(replicas, ({ node }) => node).map((group) => {
+    const node = displayName(group[0].node);
+    const isOverdue = maxOf(group, ({ loadedMs }) => loadedMs) > RECOVERY_MS;
+    return {
+      severity: isOverdue ? 'warning' : 'info',
+      // Replicas recover briefly after their leader changes.
+      mayBeHandover: isOverdue,
+      title: l10n.t('Solr replicas are recovering on {0}', node),
+      shortTitle: l10n.t('Solr replicas are recovering'),
+      evidence: l10n.t(
+        'These replicas serve no queries until they catch up: {0}.',
+        listByCollection(group),
+      ),
+      cause: l10n.t(
+        'They are copying a large index, or recovery keeps failing, as on a full or read-only disk.',
+      ),
+      remedy: [l10n.t('If this lasts, check the log and the disk on {0}.', node)],
+      paths: distinct(group.map(({ path }) => path)),
+    };
+  });
+}
+
+/** Notes the collections that reject updates on purpose. */
+export function collectionReadOnly(cluster: SolrCluster): RuleFinding | [] {
+  const collections = cluster.collections.filter(({ state }) => state.isReadOnly);
+  const names = collections.map(({ name }) => name);
+  const [collection] = names;
+  if (collection === undefined) return [];
+  return {
+    severity: 'info',
+    title: l10n.t('Solr collection {0} is read-only', nameFirst(names)),
+    evidence: l10n.t(
+      'These collections have readOnly=true and reject updates: {0}.',
+      listNames(names),
+    ),
+    remedy: [
+      {
+        text: l10n.t(
+          'Unless that is intended or REINDEXCOLLECTION is running, allow updates again.',
+        ),
+        command: callApi(cluster, { action: 'MODIFYCOLLECTION', collection, readOnly: 'false' }),
+      },
+    ],
+    paths: collections.map(({ path }) => path),
+  };
+}
+
+/** Reports the new shards of a split or a restore that is unfinished or has failed. */
+export function shardUnfinished({ collections }: SolrCluster): RuleFinding[] {
+  const shards = collections.flatMap(({ name: collection, path, state }) =>
+    state.shards
+      .filter((shard) => shard.state !== 'active' && shard.state !== 'inactive')
+      .map((shard) => ({ ...shard, collection, path })),
+  );
+  return listGroups(shards, ({ state }) => state).map((group) => {
+    const [{ state }] = group;
+    return {
+      severity: state === 'construction' || state === 'recovery' ? 'info' : 'warning',
+      title: l10n.t('Solr shards are in the state {0}', displayName(state)),
+      shortTitle: l10n.t('Solr shards are unfinished'),
+      evidence: l10n.t(
+        'A split or a restore has not finished these shards: {0}.',
+        listByCollection(group),
+      ),
+      remedy: [l10n.t("Unless the call is still running, check the overseer's log.")],
+      paths: distinct(group.map(({ path }) => path)),
+    };
+  });
 }

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { type Result, isProblems, invalid } from '../../common/problem';
-import { runRules, type Rules } from '../../findings/rule';
+import type { Rules } from '../../findings/rule';
 import type { Application, ErrorPattern } from '../application';
-import { forEach } from '../common/groups';
 import type { ChildInput, MemberDraft, MemberFormat } from '../common/memberFormat';
+import { forEach, diagnoseWith } from '../common/sharedRules';
 import {
   aliasBroken,
   configSetMissing,
@@ -14,9 +14,15 @@ import {
 import { describeSolr } from './describe';
 import { guardSolr } from './guard';
 import { type SolrCluster, readSolrCluster } from './read';
-import { replicaDown, shardWithoutLeader, shardWithoutReplica } from './shardRules';
+import {
+  replicaDown,
+  shardWithoutLeader,
+  shardWithoutReplica,
+  collectionReadOnly,
+  replicaRecovering,
+  shardUnfinished,
+} from './shardRules';
 import { parseNodeName } from './state';
-import { collectionReadOnly, replicaRecovering, shardUnfinished } from './stateRules';
 
 const ROOT_CHILDREN = [
   'live_nodes',
@@ -115,8 +121,7 @@ export const solr: Application = {
       ? (name) => ROOT_CHILDREN.includes(name)
       : undefined,
   describe: describeSolr,
-  diagnose: async (roots, tree) =>
-    runRules('solr', RULES, await tree.readEach(roots, (root) => readSolrCluster(root, tree))),
+  diagnose: diagnoseWith('solr', readSolrCluster, RULES),
   errors: SOLR_ERRORS,
   guard: guardSolr,
   memberFormats: SOLR_FORMATS,

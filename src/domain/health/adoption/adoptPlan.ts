@@ -21,7 +21,7 @@ import { estimateFsyncMs } from '../monitoring/activity';
 import { allClients, toSurvey } from '../monitoring/clientSurvey';
 import { modelEnsemble } from '../monitoring/ensembleModel';
 import { type EnsembleSample, sampleOf } from '../monitoring/ensembleSample';
-import type { ServerObservations } from '../monitoring/observations';
+import { type ServerObservations, knownValue } from '../monitoring/observations';
 import { checkPlan } from '../rules/planRules';
 import { measureRecentActivity } from '../rules/server/history';
 import type { DetectedApplication } from './detectApplications';
@@ -266,29 +266,22 @@ function adoptLoad(
     measureRecentActivity(observations)?.sessions ?? 0,
   );
   const from = describePeak(peak);
+  const remainder = (
+    name: 'sessions' | 'readsPerSecond' | 'writesPerSecond' | 'znodes' | 'watches',
+    total: number | undefined,
+  ): InputChange[] =>
+    input(
+      `ownLoad.${name}`,
+      rest(total, (load) => load[name].value),
+      from,
+    );
   return [
-    ...input(
-      'ownLoad.sessions',
-      rest(sessions, (load) => load.sessions.value),
-      from,
-    ),
-    ...input(
-      'ownLoad.readsPerSecond',
-      rest(usage.reads, (load) => load.readsPerSecond.value),
-      from,
-    ),
-    ...input(
-      'ownLoad.writesPerSecond',
-      rest(usage.writes ?? 0, (load) => load.writesPerSecond.value),
-      from,
-    ),
-    ...input('ownLoad.znodes', znodes, from),
+    ...remainder('sessions', sessions),
+    ...remainder('readsPerSecond', usage.reads),
+    ...remainder('writesPerSecond', usage.writes ?? 0),
+    ...remainder('znodes', usage.znodes),
     ...input('ownLoad.dataBytes', dataBytes, 'approximate_data_size divided by znode_count'),
-    ...input(
-      'ownLoad.watches',
-      rest(usage.watches, (load) => load.watches.value),
-      from,
-    ),
+    ...remainder('watches', usage.watches),
   ];
 }
 
@@ -308,7 +301,7 @@ type Conf = ReadonlyMap<string, string>;
 
 /** Returns the `conf` of each server that reported it. */
 const listConfs = ({ details }: ServerObservations): Conf[] =>
-  [...details.values()].flatMap(({ conf }) => (conf.kind === 'known' ? [conf.value] : []));
+  [...details.values()].flatMap(({ conf }) => knownValue(conf) ?? []);
 
 /**
  * Returns the entries that new config files must keep for the servers to find each other, their

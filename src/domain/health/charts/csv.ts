@@ -1,21 +1,16 @@
 import { csv, type CsvCell } from '../../common/csv';
 import { significant } from '../../common/numbers';
-import { CHART_UNITS, CHARTS } from './charts';
+import { CHARTS, defineChart } from './charts';
+import type { ChartMarker } from './markers';
 import { type ChartRow, type Rows, chartValueAt } from './rows';
-
-/** An event with a text description. */
-export interface CsvEvent {
-  readonly at: number;
-  readonly text: string;
-}
 
 /**
  * Formats the rows as CSV. Each sample gets one line per server, plus a line for the ensemble that
  * includes any events. Column names include the units.
  */
-export function formatRowsAsCsv(rows: Rows, events: readonly CsvEvent[]): string {
+export function formatRowsAsCsv(rows: Rows, events: readonly ChartMarker[]): string {
   const columns = CHARTS.map((id) => {
-    const unit = CHART_UNITS[id];
+    const { unit } = defineChart(id);
     return unit === '1' ? id : `${id} (${unit})`;
   });
   const lines: CsvCell[][] = [['time', 'server', 'role', 'events', ...columns]];

@@ -1,93 +1,84 @@
+import * as l10n from '@vscode/l10n';
 import { modelEnsemble } from '../monitoring/ensembleModel';
-import { findLeader, memberAt, type MemberSample, roleOf } from '../monitoring/ensembleSample';
-import type { ChartReading } from './rows';
+import {
+  findLeader,
+  memberAt,
+  type MemberSample,
+  roleOf,
+  isSilent,
+} from '../monitoring/ensembleSample';
+import type { Reading } from '../monitoring/ensembleWindow';
+import { nameServers } from '../monitoring/serverNames';
 
-/** An event between two samples, with its approximate time. */
-export type Marker = { readonly at: number } & (
-  | { readonly kind: 'leader'; readonly from: string | undefined; readonly to: string }
-  /** A new epoch with the same leader or an unknown leader. */
-  | { readonly kind: 'epoch' }
-  | { readonly kind: 'quorumLost' | 'quorumBack' }
-  | { readonly kind: 'restarted' | 'reset'; readonly server: string }
-  /** In order: became unreachable, lost its quorum, became reachable again, resumed serving. */
-  | { readonly kind: 'lost' | 'notServing' | 'back' | 'serves'; readonly server: string }
-  | { readonly kind: 'joined' | 'removed'; readonly server: string }
-);
-
-/** Detects the events between two readings. */
-export function markersBetween(before: ChartReading | undefined, after: ChartReading): Marker[] {
-  if (before === undefined || !isComparable(before, after)) return [];
-  const { at } = after.sample;
-  return [
-    ...quorumMarkers(before, after),
-    ...leaderMarkers(before, after),
-    ...serverMarkers(before, after),
-  ].map((marker) => ({ at, ...marker }));
+/** An event between two samples, drawn as a vertical line in all charts. */
+export interface ChartMarker {
+  readonly at: number;
+  readonly text: string;
 }
 
-/**
- * A sample taken without the dynamic configuration (for example, before connecting) may lack some
- * members.
- */
-const isComparable = ({ sample: was }: ChartReading, { sample: is }: ChartReading): boolean =>
-  (was.configured === undefined) === (is.configured === undefined);
+/** Detects the events between two readings. Servers are named by their ID, as in the findings. */
+export function markersBetween(before: Reading | undefined, after: Reading): ChartMarker[] {
+  const { at, configured } = after.sample;
+  // A sample taken without the dynamic configuration, as before connecting, may lack some members.
+  if (!before || !before.sample.configured !== !configured) return [];
+  return [
+    ...describeQuorum(before, after),
+    ...describeLeader(before, after),
+    ...describeServers(before, after),
+  ].map((text) => ({ at, text }));
+}
 
-type WithoutTime<M> = M extends unknown ? Omit<M, 'at'> : never;
-type UntimedMarker = WithoutTime<Marker>;
+const nameIn = ({ sample }: Reading, address: string): string =>
+  nameServers([memberAt(sample, address) ?? { address, id: undefined, isVoter: undefined }]);
 
 /**
  * Detects a lost or regained quorum. Skips standalone servers, which have no quorum, and samples in
  * which no server responds, since our own network may be down.
  */
-function quorumMarkers(before: ChartReading, after: ChartReading): UntimedMarker[] {
+function describeQuorum(before: Reading, after: Reading): string[] {
   const [was, is] = [modelEnsemble(before.sample), modelEnsemble(after.sample)];
   if (was.hasQuorum === is.hasQuorum || Math.min(was.voters, is.voters) < 2) return [];
-  if ([before, after].some(isSilent)) return [];
-  return [{ kind: is.hasQuorum ? 'quorumBack' : 'quorumLost' }];
+  if ([before, after].some(({ sample }) => sample.members.every(isSilent))) return [];
+  return [
+    is.hasQuorum ? l10n.t('quorum restored') : l10n.t('quorum lost: writes are not possible'),
+  ];
 }
 
-const isSilent = ({ sample }: ChartReading): boolean =>
-  sample.members.every((member) => statusOf(member) === 'unreachable');
-
-type ServerStatus = 'serves' | 'notServing' | 'unreachable';
-
-const statusOf = (member: MemberSample): ServerStatus => {
-  const role = roleOf(member);
-  if (role === 'unreachable' || role === 'notAsked') return 'unreachable';
-  return role === 'notServing' || role === 'read-only' ? 'notServing' : 'serves';
-};
-
-function statusMarkers(was: MemberSample, is: MemberSample): UntimedMarker[] {
-  const [before, after] = [statusOf(was), statusOf(is)];
-  const server = is.address;
-  if (before === after) return [];
-  if (after === 'unreachable') return [{ kind: 'lost', server }];
-  if (after === 'notServing') return [{ kind: 'notServing', server }];
-  return [{ kind: before === 'unreachable' ? 'back' : 'serves', server }];
-}
-
-function leaderMarkers(before: ChartReading, after: ChartReading): UntimedMarker[] {
+function describeLeader(before: Reading, after: Reading): string[] {
   const [was, is] = [findLeader(before.sample), findLeader(after.sample)];
   // Servers kept following a leader that only stopped responding to us.
   const wasHidden = was === undefined && modelEnsemble(before.sample).hasQuorum;
   const isSame = is === was || (wasHidden && after.window?.epochChanged === false);
-  if (is !== undefined && !isSame) return [{ kind: 'leader', from: was, to: is }];
-  return after.window?.epochChanged === true ? [{ kind: 'epoch' }] : [];
+  if (is === undefined || isSame) return after.window?.epochChanged ? [l10n.t('new epoch')] : [];
+  return was === undefined
+    ? [l10n.t('{0} is the leader', nameIn(after, is))]
+    : [l10n.t('{0} replaced {1} as leader', nameIn(after, is), nameIn(after, was))];
 }
 
-function serverMarkers(before: ChartReading, after: ChartReading): UntimedMarker[] {
-  const markers: UntimedMarker[] = [];
+function describeServers(before: Reading, after: Reading): string[] {
+  const texts: string[] = [];
   for (const member of after.sample.members) {
-    const server = member.address;
-    const was = memberAt(before.sample, server);
-    if (was === undefined) markers.push({ kind: 'joined', server });
-    else markers.push(...statusMarkers(was, member));
-    const brokenBy = after.window?.servers.get(server)?.brokenBy;
+    const name = nameServers([member]);
+    const was = memberAt(before.sample, member.address);
+    texts.push(...(was ? describeStatus(was, member, name) : [l10n.t('{0} joined', name)]));
     // Skip `elected`, which the leader marker already covers.
-    if (brokenBy === 'reset' || brokenBy === 'restarted') markers.push({ kind: brokenBy, server });
+    const brokenBy = after.window?.servers.get(member.address)?.brokenBy;
+    if (brokenBy === 'reset') texts.push(l10n.t('the counters of {0} were reset', name));
+    if (brokenBy === 'restarted') texts.push(l10n.t('{0} was restarted', name));
   }
-  for (const { address: server } of before.sample.members) {
-    if (memberAt(after.sample, server) === undefined) markers.push({ kind: 'removed', server });
+  for (const { address } of before.sample.members) {
+    if (!memberAt(after.sample, address))
+      texts.push(l10n.t('{0} is no longer a member', nameIn(after, address)));
   }
-  return markers;
+  return texts;
+}
+
+const isIdle = (member: MemberSample): boolean =>
+  ['notServing', 'read-only'].includes(roleOf(member));
+
+function describeStatus(was: MemberSample, is: MemberSample, name: string): string[] {
+  if (isSilent(is)) return isSilent(was) ? [] : [l10n.t('{0} is not responding', name)];
+  if (isIdle(is)) return isIdle(was) ? [] : [l10n.t('{0} is running, but not serving', name)];
+  if (isSilent(was)) return [l10n.t('{0} is responding again', name)];
+  return isIdle(was) ? [l10n.t('{0} is serving again', name)] : [];
 }

@@ -1,18 +1,7 @@
 import { HOUR_MS } from '../../common/time';
-import {
-  type EnsembleSample,
-  roleOf,
-  sampleOf,
-  type ShownRole,
-} from '../monitoring/ensembleSample';
-import type { EnsembleWindow } from '../monitoring/ensembleWindow';
-import { CHARTS, chartTotal, chartValue, isPartial } from './charts';
-
-/** An ensemble sample, and the activity since the previous sample. */
-export interface ChartReading {
-  readonly sample: EnsembleSample;
-  readonly window: EnsembleWindow | undefined;
-}
+import { roleOf, sampleOf, type ShownRole } from '../monitoring/ensembleSample';
+import type { Reading } from '../monitoring/ensembleWindow';
+import { CHARTS, defineChart } from './charts';
 
 /**
  * All chart values at one point in time. `values` has one slot per chart for the ensemble, followed
@@ -58,25 +47,28 @@ export class Rows {
   }
 
   /** Adds a row for a reading. Ignores readings that are not newer than the last row. */
-  add({ sample, window }: ChartReading): ChartRow | undefined {
+  add({ sample, window }: Reading): ChartRow | undefined {
     if (sample.at <= (this.last?.at ?? -Infinity)) return undefined;
     for (const { address } of sample.members) {
       const isNew = !this.servers.includes(address);
       if (isNew && this.servers.length < MAX_CHARTED_SERVERS) this.servers.push(address);
     }
     const values = new Float64Array((this.servers.length + 1) * CHARTS.length).fill(NaN);
-    CHARTS.forEach((id, chart) => (values[chart] = chartTotal(id, window)));
+    const charts = CHARTS.map(defineChart);
+    if (window) values.set(charts.map(({ total }) => total?.(window) ?? NaN));
     for (const member of sample.members) {
       const server = this.servers.indexOf(member.address);
       const answered = sampleOf(member);
       if (server < 0 || answered === undefined) continue;
       const since = window?.servers.get(member.address);
-      CHARTS.forEach((id, chart) => {
-        values[(server + 1) * CHARTS.length + chart] = chartValue(id, answered, since);
-      });
+      const own = charts.map(({ read }) => read(answered, since) ?? NaN);
+      values.set(own, (server + 1) * CHARTS.length);
     }
-    const isFirst = window === undefined;
-    const row = { at: sample.at, values, isPartial: isPartial(sample, window), isFirst };
+    // The write total is always complete, because it comes from the zxid.
+    const isPartial = sample.members.some(
+      ({ address }) => window?.servers.get(address)?.reads === undefined,
+    );
+    const row = { at: sample.at, values, isPartial, isFirst: !window };
     const roles = new Map(sample.members.map((member) => [member.address, roleOf(member)]));
     this.roles.set(
       row,

@@ -10,16 +10,26 @@ import {
   type LimitInput,
   type LimitName,
 } from './definitions';
-import { type Nearness, rankByNearness } from './nearestLimit';
 import { findPeakLoad } from './peakLoad';
 import { buildUsage, measureUsage, type Usage, type UsageHistory } from './usage';
 
+/** A limit is close if the load can't double, or if growth reaches it within this many days. */
+const CLOSE = { share: 0.5, days: 3 * 365 } as const;
+
+/** Checks whether a limit is close enough to be named as the nearest. */
+export const isClose = ({ share = 0, days = Infinity }: Limit): boolean =>
+  share >= CLOSE.share || days <= CLOSE.days;
+
 /** A limit of a live ensemble, how much of it is used, and when it will be reached. */
-export interface Limit extends Omit<LimitDefinition, 'use' | 'useBasis' | 'remedy'>, Nearness {
+export interface Limit extends Omit<LimitDefinition, 'use' | 'useBasis' | 'remedy'> {
   readonly name: LimitName;
   readonly remedy: string;
   /** Undefined if it is unknown. */
   readonly used: Amount | undefined;
+  /** The used fraction of the limit. Undefined if it is unknown. */
+  readonly share: number | undefined;
+  /** The days until growth reaches the limit. Undefined if there is no such date. */
+  readonly days: number | undefined;
   /** The past use, oldest first. */
   readonly history: readonly HistoryPoint[];
   /** Undefined unless the limit is known. */
@@ -33,7 +43,8 @@ const NEVER: DateRange = { earliest: null, likely: null, latest: null };
 const RECENT_MS = DAY_MS / 8;
 
 /**
- * Lists an ensemble's limits, nearest first. Those that it doesn't have come last.
+ * Lists an ensemble's limits, nearest first: those exceeded, those with a date, the rest by share,
+ * the unknown, and those that it doesn't have.
  * @param now milliseconds since the epoch
  * @param forecasts a cache for repeated calls with the same history, since forecasts are slow
  */
@@ -42,8 +53,14 @@ export function assessLimits(
   now: number,
   forecasts = new Map<string, Forecast>(),
 ): Limit[] {
-  const limits = rankByNearness([...assessEachLimit(input, now, forecasts)], (limit) => limit);
-  return limits.sort((a, b) => Number(a.limit === 'none') - Number(b.limit === 'none'));
+  const daysOf = ({ share = 0, days = Infinity }: Limit): number =>
+    share > 1 ? 0 : days <= CLOSE.days ? days : Number.MAX_VALUE;
+  return [...assessEachLimit(input, now, forecasts)].sort(
+    (a, b) =>
+      Number(a.limit === 'none') - Number(b.limit === 'none') ||
+      daysOf(a) - daysOf(b) ||
+      (b.share ?? -1) - (a.share ?? -1),
+  );
 }
 
 /** Like `assessLimits`, but unsorted and one at a time, so that the caller can yield in between. */

@@ -7,14 +7,19 @@ import { formatLongTime, MIB, short, type Unit } from '../../common/numbers';
 import { formatDate } from '../../common/time';
 import { displayName } from '../../znodes/displayName';
 import { modelEnsemble } from '../monitoring/ensembleModel';
+import { minKnown } from '../monitoring/known';
 import type { ServerObservations } from '../monitoring/observations';
 import { findBusiestHost } from '../rules/server/connections';
 import { numericSetting } from '../rules/server/gaps';
 import { answeringMembers, currentMembers } from '../rules/server/history';
 import { bufferLimit } from '../rules/tree/sizes';
-import { type PeakLoad, requestRate } from './peakLoad';
-import { estimateThroughput, type MeasuredThroughput } from './throughput';
-import { minKnown, type ScannedTree, type Usage, type UsageHistory } from './usage';
+import {
+  type PeakLoad,
+  requestRate,
+  estimateThroughput,
+  type MeasuredThroughput,
+} from './peakLoad';
+import type { ScannedTree, Usage, UsageHistory } from './usage';
 
 /**
  * - `measured`: reported by the servers, or counted by us

@@ -90,6 +90,6 @@ function judge(limit: Limit, now: number, host: string | undefined): RuleFinding
       ...describeTrend(limit),
       note,
     ].join(' '),
-    remedy: [...leakCheck, remedy].map((step) => ({ text: step })),
+    remedy: [...leakCheck, remedy],
   };
 }

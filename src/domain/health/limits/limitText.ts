@@ -3,9 +3,8 @@ import { formatCount, percent, valueText, wholePercent } from '../../common/numb
 import { formatDate } from '../../common/time';
 import type { Report } from '../../findings/finding';
 import type { DateRange, Forecast } from '../forecast/forecast';
-import { basisOf, type Limit } from './assessLimits';
+import { basisOf, type Limit, isClose } from './assessLimits';
 import type { Amount, Basis, LimitName } from './definitions';
-import { isClose } from './nearestLimit';
 
 /** An entry of `limits` in the output of `zkw check --json`. Scripts depend on this shape. */
 export interface LimitJson {

@@ -1,8 +1,7 @@
 import { DAY_MS } from '../../common/time';
 import type { ServerObservations } from '../monitoring/observations';
 import { recentSamples, spanOf } from '../rules/server/history';
-import { withoutLoadTests } from './loadTests';
-import { maxUsage, measureUsage, type Usage, type UsageHistory } from './usage';
+import { maxUsage, measureUsage, type Usage, type UsageHistory, type Period } from './usage';
 
 /** The highest recent load. */
 export interface PeakLoad {
@@ -44,4 +43,60 @@ export function findPeakLoad(observations: ServerObservations, history?: UsageHi
 export function requestRate({ reads, writes, packets }: Usage): number | undefined {
   if (writes === undefined) return packets;
   return Math.max(writes + (reads ?? 0), packets ?? 0);
+}
+
+/** The rates at which reads alone, and then writes alone, saturated the real servers, per second. */
+export interface MeasuredThroughput {
+  /** When the test ran, in milliseconds since the epoch. */
+  readonly at: number;
+  readonly reads: number;
+  readonly writes: number;
+  /** The number of servers that served its clients. */
+  readonly servers: number;
+  /** Whether the generator was the bottleneck, so that the servers may handle more. */
+  readonly isLowerBound?: boolean;
+}
+
+/**
+ * Scales a load test's result to fewer servers and to the live share of writes. Each kind of request
+ * uses its share of the servers' time. Reads are spread over the servers, but all apply every write.
+ * @returns requests per second, or undefined if the test says nothing about this load
+ */
+export function estimateThroughput(
+  test: MeasuredThroughput,
+  peak: Usage,
+  servers: number,
+): number | undefined {
+  const reads = test.reads * Math.min(1, servers / test.servers);
+  const writeShare = (peak.writes ?? 0) / (requestRate(peak) ?? 0) || 0;
+  const value = 1 / ((1 - writeShare) / reads + writeShare / test.writes);
+  return value > 0 ? value : undefined;
+}
+
+/** Whether a load test ran within `marginMs` of a time. */
+export const isNearLoadTest = (tests: readonly Period[], at: number, marginMs: number): boolean =>
+  tests.some(({ from, until }) => at >= from - marginMs && at <= until + marginMs);
+
+/** Drops the quantities that a load test inflates. */
+export const withoutTraffic = <T extends Usage>(usage: T): T => ({
+  ...usage,
+  reads: undefined,
+  writes: undefined,
+  packets: undefined,
+  connections: undefined,
+  hostConnections: undefined,
+});
+
+/** Keeps the samples since the last load test or, until there are enough, those before it. */
+export function withoutLoadTests(
+  observations: ServerObservations,
+  tests: readonly Period[] = [],
+): ServerObservations {
+  let { samples } = observations;
+  for (const { from, until } of tests.toReversed()) {
+    const after = samples.filter(({ at }) => at > until);
+    const isEnough = after.length > 1 || after.length === samples.length;
+    samples = isEnough ? after : samples.filter(({ at }) => at < from);
+  }
+  return { ...observations, samples };
 }

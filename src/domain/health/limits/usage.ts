@@ -1,6 +1,7 @@
 import { sum } from '../../common/arithmetic';
 import { groupBy } from '../../common/groupBy';
 import type { EnsembleSample } from '../monitoring/ensembleSample';
+import { maxKnown, minKnown } from '../monitoring/known';
 import type { ServerObservations } from '../monitoring/observations';
 import type { Gauges } from '../monitoring/sample';
 import { findBusiestHost } from '../rules/server/connections';
@@ -65,18 +66,6 @@ export interface ScannedTree {
 
 /** A shorter run of samples gives no rates. */
 const MIN_RATE_MS = 1_000;
-
-/** Returns the largest of the known values, or undefined if there is none. */
-export function maxKnown(values: readonly (number | undefined)[]): number | undefined {
-  const known = values.filter((value) => value !== undefined);
-  return known.length > 0 ? known.reduce((a, b) => Math.max(a, b)) : undefined;
-}
-
-/** Returns the smallest of the known values, or undefined if there is none. */
-export function minKnown(values: readonly (number | undefined)[]): number | undefined {
-  const known = values.filter((value) => value !== undefined);
-  return known.length > 0 ? known.reduce((a, b) => Math.min(a, b)) : undefined;
-}
 
 /** Builds a usage from a function that returns each quantity, leaving out the unknown ones. */
 export function buildUsage(valueOf: (quantity: Quantity) => number | undefined): Usage {

@@ -1,4 +1,5 @@
 import type { HealthClaim, RemedyStep } from '../../findings/finding';
+import { toSteps, type RuleStep } from '../../findings/rule';
 
 /**
  * The category of a log message. Findings are ranked in this order.
@@ -22,7 +23,7 @@ export interface LogMessage {
   readonly title: string;
   readonly cause: string;
   /** One harmless step, or several steps in order. Read it with {@link remedyOf}. */
-  readonly remedy?: string | readonly RemedyStep[];
+  readonly remedy?: string | readonly RuleStep[];
   /** A server logs it on its way out, whatever the cause. A specific cause next to it replaces it. */
   readonly isGeneral?: boolean;
   /** It quotes an error, and so takes precedence over that error's message. */
@@ -46,4 +47,4 @@ export interface LogMessage {
 
 /** The steps that fix a message's cause. */
 export const remedyOf = ({ remedy = [] }: LogMessage): readonly RemedyStep[] =>
-  typeof remedy === 'string' ? [{ text: remedy }] : remedy;
+  toSteps([remedy].flat());

@@ -9,6 +9,7 @@ import { formatCount } from '../../common/numbers';
 import { formatTime, HOUR_MS, MINUTE_MS } from '../../common/time';
 import type { Finding, LogQuote, NotChecked, Report } from '../../findings/finding';
 import { mergeReports } from '../../findings/report';
+import { mergeSteps } from '../../findings/rule';
 import { CLAIM_MS, CRASH_LOOP_STARTS, EVENT_MS } from '../../findings/thresholds';
 import { displayName } from '../../znodes/displayName';
 import { quoteLine } from './logLine';
@@ -206,10 +207,7 @@ function explain(finding: Finding, reason: Case | undefined, down: readonly Prog
   return {
     ...finding,
     cause: l10n.t('From the log: {0}. {1}', message.title, message.cause),
-    // Steps that can lose data stay last.
-    remedy: (needsRemedy ? [...remedyOf(message), ...steps] : steps).toSorted(
-      (a, b) => Number(!!a.destroys) - Number(!!b.destroys),
-    ),
+    remedy: mergeSteps(needsRemedy ? remedyOf(message) : [], steps),
     quotes: message.kind === 'symptom' ? [...quotes, ...lastWords] : quotes,
   };
 }

@@ -1,8 +1,7 @@
-import * as l10n from '@vscode/l10n';
-import { sum, sumOf } from '../../common/arithmetic';
-import { problem, type Result } from '../../common/problem';
-import { type EnsembleSample, type MemberSample, sampleOf } from './ensembleSample';
-import { type EnsembleWindow, ensembleWindow, type PingRate } from './ensembleWindow';
+import { sumOf } from '../../common/arithmetic';
+import { type EnsembleSample, sampleOf } from './ensembleSample';
+import { ensembleWindow } from './ensembleWindow';
+import { sumKnown, maxKnown } from './known';
 import type { ServerWindow } from './serverWindow';
 
 /** An ensemble's activity between two samples, and its state at the end. Rates are per second. */
@@ -26,51 +25,24 @@ export interface EnsembleActivity {
   readonly watches: number | undefined;
 }
 
-/** Counts the servers that responded but did not report their counters. */
-function silentServers(
-  { members }: EnsembleSample,
-  { servers }: Pick<EnsembleWindow, 'servers'>,
-): number {
-  const isSilent = (member: MemberSample): boolean =>
-    sampleOf(member) !== undefined && servers.get(member.address)?.reads === undefined;
-  return members.filter(isSilent).length;
-}
-
 const MIN_SECONDS = 1;
 
 /**
- * Computes the activity between two samples. Returns problems if a restart, reset or election makes
- * them incomparable.
+ * Computes the activity between two samples. Undefined if a restart, reset or election makes
+ * them incomparable, or if no server reported its zxid both times.
  */
 export function measureActivity(
   before: EnsembleSample,
   after: EnsembleSample,
-  pings: PingRate = () => 0,
-): Result<EnsembleActivity> {
-  const window = ensembleWindow(before, after, pings);
+): EnsembleActivity | undefined {
+  const window = ensembleWindow(before, after);
   const { writes, writeCount } = window;
   const seconds = (window.to - window.from) / 1000;
-  const problems = [...window.servers].flatMap(([address, { brokenBy }]) => {
-    if (brokenBy === undefined || brokenBy === 'elected') return [];
-    const message =
-      brokenBy === 'restarted'
-        ? l10n.t('{0} was restarted in the meantime. Measure again.', address)
-        : l10n.t('The counters of {0} were reset (srst). Measure again.', address);
-    return [problem('reset', address, message)];
-  });
-  const isElected = [...window.servers.values()].some(({ brokenBy }) => brokenBy === 'elected');
-  if (isElected || window.leaderChanged || window.epochChanged) {
-    const message = l10n.t('A new leader was elected meanwhile. Measure again after the election.');
-    problems.push(problem('leader', '', message));
-  }
-  if (problems.length > 0) return problems;
-  if (seconds < MIN_SECONDS || writes === undefined || writeCount === undefined) {
-    const message = l10n.t(
-      'No server reported its zxid both times. Check the quorum, and that servers answer srvr.',
-    );
-    return [problem('noZxid', '', message)];
-  }
   const servers = [...window.servers.values()];
+  if (window.leaderChanged || servers.some(({ brokenBy }) => brokenBy)) return undefined;
+  // A new epoch leaves the writes undefined too.
+  if (seconds < MIN_SECONDS || writes === undefined || writeCount === undefined) return undefined;
+
   const samples = after.members.flatMap((member) => sampleOf(member) ?? []);
   const watches = samples.map(({ gauges }) => gauges.watches);
   const flushing = servers.filter(({ flushes = 0 }) => flushes > 0);
@@ -78,17 +50,19 @@ export function measureActivity(
     seconds,
     writes,
     writeCount,
-    silent: silentServers(after, window),
+    silent: after.members.filter(
+      (member) => sampleOf(member) && window.servers.get(member.address)?.reads === undefined,
+    ).length,
     reads: window.reads,
     pings: sumOf(servers, (server) => server.pings),
     writeMs: weightedMean(servers, 'writeMs', 'writeCount'),
     fsyncMs: weightedMean(flushing, 'fsyncMs', 'flushes'),
     sessions: sumKnown([
-      max(samples.map(({ gauges }) => gauges.sessions)),
+      maxKnown(samples.map(({ gauges }) => gauges.sessions)),
       sumKnown(samples.map(({ gauges }) => gauges.localSessions)),
     ]),
-    znodes: max(samples.map(({ gauges }) => gauges.znodes)),
-    dataBytes: max(samples.map(({ gauges }) => gauges.dataBytes)),
+    znodes: maxKnown(samples.map(({ gauges }) => gauges.znodes)),
+    dataBytes: maxKnown(samples.map(({ gauges }) => gauges.dataBytes)),
     watches: watches.includes(undefined) ? undefined : sumKnown(watches),
   };
 }
@@ -99,25 +73,10 @@ function weightedMean(
   key: 'writeMs' | 'fsyncMs',
   weight: 'writeCount' | 'flushes',
 ): number | undefined {
-  let [sum, weights] = [0, 0];
-  for (const server of servers) {
-    const value = server[key];
-    const own = server[weight] ?? 0;
-    if (value === undefined) continue;
-    sum += own * value;
-    weights += own;
-  }
-  return weights > 0 ? sum / weights : undefined;
-}
-
-function sumKnown(values: readonly (number | undefined)[]): number | undefined {
-  const known = values.filter((value) => value !== undefined);
-  return known.length === 0 ? undefined : sum(known);
-}
-
-function max(values: readonly (number | undefined)[]): number | undefined {
-  const known = values.filter((value) => value !== undefined);
-  return known.length === 0 ? undefined : Math.max(...known);
+  const reporting = servers.filter((server) => server[key] !== undefined);
+  const weights = sumOf(reporting, (server) => server[weight] ?? 0);
+  const total = sumOf(reporting, (server) => (server[weight] ?? 0) * (server[key] ?? 0));
+  return weights > 0 ? total / weights : undefined;
 }
 
 /**

@@ -1,7 +1,7 @@
 import { sumOf } from '../../common/arithmetic';
 import { groupBy } from '../../common/groupBy';
-import type { ClientSession } from './clientSession';
 import { allClients, clientHost, type ClientSurvey, connectionKey } from './clientSurvey';
+import type { ClientSession } from './observations';
 
 /** Requests per second by session ID, without pings. */
 export type ClientRates = ReadonlyMap<bigint, number>;

@@ -1,11 +1,10 @@
-import type { ClientSession } from './clientSession';
 import {
   type EnsembleSample,
   type MemberSample,
   type ServerRefusal,
   roleOf,
 } from './ensembleSample';
-import type { ServerDetails } from './observations';
+import type { ClientSession, ServerDetails } from './observations';
 
 /** One server's reply to `cons`, and when it was read. */
 export type ClientList = Pick<ServerDetails, 'at' | 'clients'>;

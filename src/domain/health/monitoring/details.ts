@@ -1,5 +1,10 @@
-import type { ClientSession } from './clientSession';
-import type { Departure, DiskGrowth, ServerDetails } from './observations';
+import {
+  type ClientSession,
+  type Departure,
+  type DiskGrowth,
+  type ServerDetails,
+  knownValue,
+} from './observations';
 
 /** The size of a server's data folders, and the number of snapshots since it started. */
 export interface DiskUse {
@@ -28,7 +33,7 @@ export function findDepartures(
   after: ReadonlyMap<string, ServerDetails>,
 ): Departure[] {
   const listOf = ({ clients }: ServerDetails): readonly ClientSession[] =>
-    clients.kind === 'known' ? clients.value : [];
+    knownValue(clients) ?? [];
   // A session could have moved to the server that didn't list its clients.
   if ([...after.values()].some(({ clients }) => clients.kind !== 'known')) return [];
   const present = new Set([...after.values()].flatMap(listOf).map(({ id }) => id));

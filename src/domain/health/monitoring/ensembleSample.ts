@@ -106,6 +106,10 @@ export function memberAt(
   return sample?.members.find((member) => member.address === address);
 }
 
+/** Whether we got no response of any kind. */
+export const isSilent = ({ kind }: MemberSample): boolean =>
+  kind === 'unreachable' || kind === 'notAsked';
+
 export const failsWith = (member: MemberSample | undefined, failure: Failure): boolean =>
   member?.kind === 'unreachable' && member.failure === failure;
 

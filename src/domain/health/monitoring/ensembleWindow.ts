@@ -1,7 +1,7 @@
-import { sum } from '../../common/arithmetic';
 import { splitZxid } from '../../znodes/format';
 import { type EnsembleSample, findLeader, memberAt, roleOf, sampleOf } from './ensembleSample';
-import type { ServerSample } from './sample';
+import { sumKnown, maxKnown } from './known';
+import { type ServerSample, reportedEpoch } from './sample';
 import { serverWindow, type ServerWindow } from './serverWindow';
 
 /** An ensemble's activity between two samples. Rates are per second. */
@@ -24,6 +24,13 @@ export interface EnsembleWindow {
   readonly epochChanged: boolean;
 }
 
+/** A sample and the activity since the previous one, or an earlier one if that is too recent. */
+export interface Reading {
+  readonly sample: EnsembleSample;
+  /** Undefined for the first sample after a pause. */
+  readonly window: EnsembleWindow | undefined;
+}
+
 /** Returns the number of pings per second that a server's sessions send. */
 export type PingRate = (address: string, sample: ServerSample) => number;
 
@@ -43,14 +50,14 @@ export function ensembleWindow(
   }
   const [first, second] = [findLeader(before), findLeader(after)];
   const transactions = transactionsBetween(before, after);
-  const reads = [...servers.values()].flatMap(({ reads }) => reads ?? []);
+
   return {
     from: before.at,
     to: after.at,
     servers,
     writes: transactions === undefined ? undefined : transactions.count / transactions.seconds,
     writeCount: transactions?.count,
-    reads: reads.length === 0 ? undefined : sum(reads),
+    reads: sumKnown([...servers.values()].map(({ reads }) => reads)),
     leaderChanged: first !== undefined && second !== undefined && first !== second,
     epochChanged: epochChanged(before, after),
   };
@@ -58,12 +65,7 @@ export function ensembleWindow(
 
 /** Returns the highest epoch that any server has seen. */
 export function latestEpoch(sample: EnsembleSample): number | undefined {
-  const epochs = sample.members.flatMap((member) => {
-    const zxid = sampleOf(member)?.zxid;
-    // A server that started in read-only mode reports -1.
-    return zxid === undefined || zxid < 0n ? [] : [splitZxid(zxid).epoch];
-  });
-  return epochs.length === 0 ? undefined : Math.max(...epochs);
+  return maxKnown(sample.members.map((member) => reportedEpoch(sampleOf(member))));
 }
 
 function epochChanged(before: EnsembleSample, after: EnsembleSample): boolean {

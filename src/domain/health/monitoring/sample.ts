@@ -1,4 +1,5 @@
-import { sum } from '../../common/arithmetic';
+import { splitZxid } from '../../znodes/format';
+import { sumKnown } from './known';
 import {
   readCounter,
   type MetricLookup,
@@ -103,6 +104,10 @@ export interface ServerSample {
   readonly errors?: Readonly<Record<string, number>> | undefined;
 }
 
+/** Returns the epoch of a server's zxid. One that started in read-only mode reports a zxid of -1. */
+export const reportedEpoch = (sample: ServerSample | undefined): number | undefined =>
+  sample?.zxid === undefined || sample.zxid < 0n ? undefined : splitZxid(sample.zxid).epoch;
+
 /** Reads the gauges from the output of `mntr` or the AdminServer's `monitor` command. */
 export function readGauges(lookup: MetricLookup): Gauges {
   return {
@@ -123,10 +128,8 @@ export function readGauges(lookup: MetricLookup): Gauges {
 }
 
 export function readTotals(lookup: MetricLookup): Totals {
-  const addCounters = (...names: readonly string[]): number | undefined => {
-    const counts = names.flatMap((name) => readCounter(lookup, name) ?? []);
-    return counts.length > 0 ? sum(counts) : undefined;
-  };
+  const addCounters = (...names: readonly string[]): number | undefined =>
+    sumKnown(names.map((name) => readCounter(lookup, name)));
   return {
     reads: readTotal(lookup, 'readlatency'),
     writes: readTotal(lookup, 'updatelatency'),

@@ -1,7 +1,6 @@
 import { MIN_PING_INTERVAL_MS } from '../../capacity/ensemble/limitTable';
-import { splitZxid } from '../../znodes/format';
 import type { Total } from './metricNames';
-import { type ServerSample, type Totals } from './sample';
+import { type ServerSample, type Totals, reportedEpoch } from './sample';
 
 /**
  * Why two samples of a server cannot be used to compute rates: it restarted, `srst` reset its
@@ -103,15 +102,12 @@ function wasElection(before: ServerSample, after: ServerSample): boolean {
   const roles = [before.role, after.role];
   if (!roles.includes(undefined) && before.role !== after.role) return true;
   if ((electionsBetween(before, after) ?? 0) > 0) return true;
-  const [was, is] = [before.zxid, after.zxid].map((zxid) =>
-    zxid === undefined || zxid < 0n ? undefined : splitZxid(zxid).epoch,
-  );
-  return was !== undefined && is !== undefined && was < is;
+  return decreased(reportedEpoch(after), reportedEpoch(before));
 }
 
 function electionsBetween(before: ServerSample, after: ServerSample): number | undefined {
-  const [was, is] = [before.totals.elections?.count, after.totals.elections?.count];
-  return was === undefined || is === undefined || is < was ? undefined : is - was;
+  const count = difference(before.totals.elections?.count, after.totals.elections?.count);
+  return count !== undefined && count >= 0 ? count : undefined;
 }
 
 const countIn = (value: Total | number | undefined): number | undefined =>

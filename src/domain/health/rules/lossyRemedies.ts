@@ -5,24 +5,20 @@
 
 import * as l10n from '@vscode/l10n';
 import type { RemedyStep } from '../../findings/finding';
+import type { RuleStep } from '../../findings/rule';
 
-const keepCopy = (): RemedyStep => ({
-  text: l10n.t('Copy every server’s dataDir and dataLogDir to a safe place.'),
-});
+const keepCopy = (): RuleStep =>
+  l10n.t('Copy every server’s dataDir and dataLogDir to a safe place.');
 
-const confirmDamage = (): RemedyStep => ({
-  text: l10n.t(
-    'Confirm damage with zkw check --data. If the files are intact, look for another cause.',
-  ),
-});
+const confirmDamage = (): RuleStep =>
+  l10n.t('Confirm damage with zkw check --data. If the files are intact, look for another cause.');
 
 /** A full disk or a crash can leave a log without a header (ZOOKEEPER-2332). */
-const removeEmptyLog = (): RemedyStep => ({
-  text: l10n.t('If the newest log.* file has 0 bytes, move it aside, and start the server.'),
-});
+const removeEmptyLog = (): RuleStep =>
+  l10n.t('If the newest log.* file has 0 bytes, move it aside, and start the server.');
 
 /** Replaces a server's data. A server that starts empty is safe only next to a working quorum. */
-const replaceData = (...alternatives: RemedyStep[]): RemedyStep[] => [
+const replaceData = (...alternatives: RuleStep[]): RuleStep[] => [
   keepCopy(),
   {
     text: l10n.t(
@@ -38,8 +34,8 @@ const replaceData = (...alternatives: RemedyStep[]): RemedyStep[] => [
 ];
 
 /** Removes old snapshots and logs, which are all that can replace a damaged snapshot. */
-const purge = (how: Pick<RemedyStep, 'text' | 'command'>): RemedyStep[] => [
-  { text: l10n.t('Check with zkw check --data that the latest snapshot is intact.') },
+const purge = (how: Pick<RemedyStep, 'text' | 'command'>): RuleStep[] => [
+  l10n.t('Check with zkw check --data that the latest snapshot is intact.'),
   keepCopy(),
   { ...how, destroys: l10n.t('All but the latest three snapshots and their logs are deleted.') },
 ];
@@ -49,37 +45,29 @@ export const LOSSY_REMEDIES = {
   damagedFile: () => [confirmDamage(), ...replaceData()],
   confirmedDamage: () => replaceData(),
   largeRecord: () => [
-    {
-      text: l10n.t(
-        'Start this server with the JVM option -Djute.maxbuffer set above the logged length. Then set it on the others, one at a time.',
-      ),
-    },
+    l10n.t(
+      'Start this server with the JVM option -Djute.maxbuffer set above the logged length. Then set it on the others, one at a time.',
+    ),
     confirmDamage(),
     ...replaceData(),
   ],
   emptyLog: () => [removeEmptyLog(), confirmDamage(), ...replaceData()],
   // Writing an epoch by hand could make a stale server win the election.
   epochFile: () => [
-    {
-      text: l10n.t(
-        'Move only currentEpoch* and acceptedEpoch* out of version-2, and start the server. It re-creates them from its data.',
-      ),
-    },
+    l10n.t(
+      'Move only currentEpoch* and acceptedEpoch* out of version-2, and start the server. It re-creates them from its data.',
+    ),
     confirmDamage(),
     ...replaceData(),
   ],
   missingSnapshot: () => [
-    {
-      text: l10n.t(
-        'Check that dataDir is the right folder and is mounted. If the snapshots were moved, put them back. Then start the server.',
-      ),
-    },
+    l10n.t(
+      'Check that dataDir is the right folder and is mounted. If the snapshots were moved, put them back. Then start the server.',
+    ),
     // Without a snapshot, zkw reads a folder only if its logs go back to the first transaction.
-    {
-      text: l10n.t(
-        'Run zkw check --data. If it can read the folder and finds no damage, the logs are complete.',
-      ),
-    },
+    l10n.t(
+      'Run zkw check --data. If it can read the folder and finds no damage, the logs are complete.',
+    ),
     ...replaceData({
       // 3.5.6 then skips the logs (ZOOKEEPER-3644), and older followers write no snapshot when they
       // start (ZOOKEEPER-3781).
@@ -91,29 +79,23 @@ export const LOSSY_REMEDIES = {
     }),
   ],
   divergedData: () => [
-    {
-      text: l10n.t(
-        'Run zkw export on each server alone, and compare the results. The leader can be the faulty one. If they match, leave the data alone.',
-      ),
-    },
+    l10n.t(
+      'Run zkw export on each server alone, and compare the results. The leader can be the faulty one. If they match, leave the data alone.',
+    ),
     ...replaceData(),
   ],
   failingDisk: () => [
-    { text: l10n.t('Check dmesg and how the volume is mounted. Fix that, then restart.') },
+    l10n.t('Check dmesg and how the volume is mounted. Fix that, then restart.'),
     confirmDamage(),
     ...replaceData(),
   ],
   fullDisk: () => [
-    {
-      text: l10n.t(
-        'Check df -h and df -i. If inodes ran out, the disk needs fewer files or more inodes, not more space.',
-      ),
-    },
-    {
-      text: l10n.t(
-        'Enlarge the disk or free up space outside version-2, then restart. The log.* files in it hold your data.',
-      ),
-    },
+    l10n.t(
+      'Check df -h and df -i. If inodes ran out, the disk needs fewer files or more inodes, not more space.',
+    ),
+    l10n.t(
+      'Enlarge the disk or free up space outside version-2, then restart. The log.* files in it hold your data.',
+    ),
     removeEmptyLog(),
     ...purge({
       text: l10n.t('Only if it is intact: purge old files, and set autopurge.purgeInterval.'),
@@ -128,8 +110,8 @@ export const LOSSY_REMEDIES = {
       command: 'autopurge.purgeInterval=1',
     }),
   lastSequence: () => [
-    { text: l10n.t('Point the application at a new parent znode, whose counter starts at 0.') },
-    { text: l10n.t('Or stop the application, and copy the parent with zkw export.') },
+    l10n.t('Point the application at a new parent znode, whose counter starts at 0.'),
+    l10n.t('Or stop the application, and copy the parent with zkw export.'),
     {
       text: l10n.t(
         'Only if no child is still needed: delete and re-create the parent, with the same value and ACL.',
@@ -137,4 +119,4 @@ export const LOSSY_REMEDIES = {
       destroys: l10n.t('Its children, such as queued items and held locks, are lost.'),
     },
   ],
-} satisfies Record<string, () => RemedyStep[]>;
+} satisfies Record<string, () => RuleStep[]>;

@@ -5,7 +5,14 @@ import { hasUses, type PlanInput } from '../../capacity/inputs/inputFields';
 import { bytes, short, significant } from '../../common/numbers';
 import { isProblems, joinMessages } from '../../common/problem';
 import type { Report } from '../../findings/finding';
-import { type RuleOutcome, type Rules, runRules, withTraits } from '../../findings/rule';
+import { reportGaps } from '../../findings/report';
+import {
+  type RuleOutcome,
+  type Rules,
+  runRules,
+  withTraits,
+  type RuleResult,
+} from '../../findings/rule';
 import type { ServerObservations } from '../monitoring/observations';
 import type { ServerSample } from '../monitoring/sample';
 import { ensembleTooSmall, planDiffers, type PlanObservations } from './plan/planSettings';
@@ -36,8 +43,7 @@ export function checkPlan(plan: PlanInput, observations: ServerObservations): Re
     });
   }
   const gap = { system: 'zookeeper', subject: l10n.t('Plan'), reason: joinMessages(facts) };
-  const notChecked = Object.keys(PLAN_RULES).map((rule) => ({ ...gap, rule }));
-  return { findings: [], notChecked, passed: [] };
+  return reportGaps(...Object.keys(PLAN_RULES).map((rule) => ({ ...gap, rule })));
 }
 
 /** Significance threshold, in standard deviations of a Poisson count. */
@@ -60,7 +66,7 @@ function planExceeded(observations: PlanObservations): RuleOutcome[] {
     const reason = l10n.t('The servers have not been watched long enough.');
     return [{ subject: l10n.t('Load'), reason }];
   }
-  return AMOUNTS.flatMap(([id, metric, input]): RuleOutcome[] => {
+  return AMOUNTS.flatMap(([id, metric, input]): RuleResult => {
     const { title, unit, planned, bound, remedy } = limits[id];
     const measured = load[id] ?? 0;
     const isRate = unit === '1/s';
@@ -72,15 +78,13 @@ function planExceeded(observations: PlanObservations): RuleOutcome[] {
     const isFixable = input && !hasUses(facts.input) && (id !== 'reads' || load.silent === 0);
     const value = isRate ? significant(measured) : measured;
     const from = `measured over ${short(load.seconds)} s`;
-    return [
-      {
-        severity: 'warning',
-        title: l10n.t('{0}: {1} measured, {2} planned', title, format(measured), format(planned)),
-        shortTitle: l10n.t('Beyond the plan'),
-        evidence: l10n.t('The servers now handle more than planned.'),
-        remedy: [{ text: remedy }],
-        planFix: isFixable ? { field: `ownLoad.${input}`, value, from } : undefined,
-      },
-    ];
+    return {
+      severity: 'warning',
+      title: l10n.t('{0}: {1} measured, {2} planned', title, format(measured), format(planned)),
+      shortTitle: l10n.t('Beyond the plan'),
+      evidence: l10n.t('The servers now handle more than planned.'),
+      remedy: [remedy],
+      planFix: isFixable ? { field: `ownLoad.${input}`, value, from } : undefined,
+    };
   });
 }

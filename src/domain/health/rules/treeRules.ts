@@ -2,8 +2,13 @@ import * as l10n from '@vscode/l10n';
 import type { NotChecked, Report } from '../../findings/finding';
 import { type Rule, runRules } from '../../findings/rule';
 import { judgeQuota, type QuotaUse } from './tree/quotas';
-import { sequenceOverflow, staleSequential } from './tree/sequences';
-import { largeChildList, largeSession, largeValue } from './tree/sizes';
+import {
+  sequenceOverflow,
+  staleSequential,
+  largeChildList,
+  largeSession,
+  largeValue,
+} from './tree/sizes';
 import { type TreeSurvey, TreeSurveyor } from './tree/survey';
 
 /** Everything that the tree rules know about a tree. */
@@ -21,7 +26,8 @@ export interface TreeObservations extends TreeSurvey {
 
 const treeRule =
   (subject: () => string, rule: Rule<TreeObservations>): Rule<TreeObservations> =>
-  (tree) => [...rule(tree), ...tree.skipped.map((gap) => ({ subject: subject(), ...gap }))];
+  (tree) =>
+    [rule(tree), tree.skipped.map((gap) => ({ subject: subject(), ...gap }))].flat();
 
 const quotaReached: Rule<TreeObservations> = ({ quotas = [], quotaProblem }) => [
   ...quotas.flatMap(judgeQuota),

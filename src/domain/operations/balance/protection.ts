@@ -1,8 +1,8 @@
 import { SHARED_LOCK, classifyEphemeral } from '../../applications/curator/contenders';
 import { groupBy } from '../../common/groupBy';
-import type { Ephemerals } from '../../health/monitoring/clientSession';
-import { type ClientSurvey } from '../../health/monitoring/clientSurvey';
+import type { ClientSurvey } from '../../health/monitoring/clientSurvey';
 import { sampleOf } from '../../health/monitoring/ensembleSample';
+import type { Ephemerals } from '../../health/monitoring/observations';
 import { parseSequence } from '../../znodes/names';
 
 /**

@@ -1,8 +1,8 @@
 import { sum, sumOf } from '../../common/arithmetic';
 import type { ClientRates } from '../../health/monitoring/clientRates';
-import type { ClientSession } from '../../health/monitoring/clientSession';
 import type { ClientSurvey } from '../../health/monitoring/clientSurvey';
 import type { Member } from '../../health/monitoring/ensembleSample';
+import type { ClientSession } from '../../health/monitoring/observations';
 import {
   findSessionProtection,
   type Includable,

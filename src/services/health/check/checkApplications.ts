@@ -7,6 +7,7 @@ import {
 } from '../../../domain/applications/common/applicationTree';
 import { diagnoseApplications, SEARCH } from '../../../domain/applications/diagnose';
 import type { Report } from '../../../domain/findings/finding';
+import { reportGaps } from '../../../domain/findings/report';
 import type { ZPath } from '../../../domain/znodes/path';
 import type { ZkReader } from '../../../zk/api/client';
 import type { Lane, RateLimiter } from '../../../zk/api/rateLimiter';
@@ -86,16 +87,9 @@ export async function checkApplications(options: ApplicationCheckOptions): Promi
     return report;
   } catch (error) {
     signal?.throwIfAborted();
-    const gap = {
-      subject: l10n.t('Search for applications'),
-      reason: l10n.t('Reading failed: {0}', messageOf(error)),
-      isEssential: true,
-    };
-    return {
-      findings: [],
-      notChecked: [{ ...SEARCH, ...gap }],
-      passed: [],
-    };
+    const subject = l10n.t('Search for applications');
+    const reason = l10n.t('Reading failed: {0}', messageOf(error));
+    return reportGaps({ ...SEARCH, subject, reason, isEssential: true });
   } finally {
     stop();
     clearTimeout(timer);

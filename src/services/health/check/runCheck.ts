@@ -10,6 +10,9 @@ import { checkPlan } from '../../../domain/health/rules/planRules';
 import { recentSamples } from '../../../domain/health/rules/server/history';
 import { isElecting } from '../../../domain/health/rules/server/quorum';
 import { skipTreeRules } from '../../../domain/health/rules/treeRules';
+import { chrootOf } from '../../../zk/api/connectString';
+import type { ReadSession } from '../../../zk/sessions';
+import { withFollowerReader } from '../../znodes/subtree/followers';
 import type { EnsembleSampler } from '../monitor/sampler';
 import { checkTree, type TreeCheckOptions, type TreeCheckResult } from './checkTree';
 import { DETAILS_INTERVAL_MS, LiveCheck } from './liveCheck';
@@ -38,8 +41,6 @@ export interface CheckResult extends Report {
   readonly observations: ServerObservations | undefined;
   /** The tree rules' part of the report, to merge with later live reports. */
   readonly tree: TreeCheckResult | undefined;
-  /** The plan rules' part of the report, to merge with later live reports. */
-  readonly plan: Report | undefined;
 }
 
 export const DEFAULT_CHECK_MS = 10_000;
@@ -72,7 +73,7 @@ export async function runCheck(options: CheckOptions): Promise<CheckResult> {
   const observations = live?.observations;
   const plan = observations && options.plan && checkPlan(options.plan, observations);
   const reports = [live?.report, tree ?? skipTreeRules(), plan].filter((report) => !!report);
-  return { ...mergeReports(...reports), observations, tree, plan };
+  return { ...mergeReports(...reports), observations, tree };
 }
 
 async function watchServers(
@@ -116,4 +117,21 @@ async function watchServers(
     await awaitElection();
   }
   return live;
+}
+
+type SessionCheckOptions = Omit<CheckOptions, 'tree'> &
+  Pick<TreeCheckOptions, 'path' | 'mayReadValue' | 'now' | 'rateLimiter'>;
+
+/** Runs a check that scans an open connection, within the default budget. */
+export function checkSession(
+  session: ReadSession,
+  { path, mayReadValue, now, rateLimiter, ...options }: SessionCheckOptions,
+): Promise<CheckResult> {
+  // Without a quorum there is no session, and every read would wait for its deadline.
+  if (session.client.state.kind !== 'connected') return runCheck(options);
+  const chroot = chrootOf(session.options.connectString);
+  const tree = { path, mayReadValue, chroot, now, rateLimiter };
+  return withFollowerReader(session, (client) =>
+    runCheck({ ...options, tree: { ...tree, client } }),
+  );
 }

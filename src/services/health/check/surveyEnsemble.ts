@@ -6,8 +6,7 @@ import {
   type DetectedApplication,
   detectApplications,
 } from '../../../domain/health/adoption/detectApplications';
-import { withoutLoadTests } from '../../../domain/health/limits/loadTests';
-import { findPeakLoad } from '../../../domain/health/limits/peakLoad';
+import { withoutLoadTests, findPeakLoad } from '../../../domain/health/limits/peakLoad';
 import type { UsageHistory } from '../../../domain/health/limits/usage';
 import type { ServerObservations } from '../../../domain/health/monitoring/observations';
 import { measureRecentActivity } from '../../../domain/health/rules/server/history';

@@ -12,7 +12,10 @@ import {
   type UsagePoint,
 } from '../../../domain/health/limits/usage';
 import { hasAllMembers } from '../../../domain/health/monitoring/ensembleSample';
-import type { ServerObservations } from '../../../domain/health/monitoring/observations';
+import {
+  type ServerObservations,
+  knownValue,
+} from '../../../domain/health/monitoring/observations';
 import { currentMembers } from '../../../domain/health/rules/server/history';
 import { parseSelector } from '../../../domain/znodes/connection/prometheus';
 import { displayName } from '../../../domain/znodes/displayName';
@@ -158,9 +161,7 @@ async function readFileSystem(
   range: TimeRange,
 ): Promise<FileSystemHistory | undefined> {
   const folders = [...details.values()].flatMap(({ conf }) =>
-    conf.kind === 'known'
-      ? ['dataDir', 'dataLogDir'].flatMap((key) => conf.value.get(key) ?? [])
-      : [],
+    ['dataDir', 'dataLogDir'].flatMap((key) => knownValue(conf)?.get(key) ?? []),
   );
   const hosts = [...new Set(addresses.map(withoutPort))].slice(0, MAX_HOSTS);
   if (folders.length === 0 || hosts.length === 0) return undefined;

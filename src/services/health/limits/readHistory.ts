@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { DAY_MS } from '../../../domain/common/time';
 import type { LimitInput } from '../../../domain/health/limits/definitions';
-import { isNearLoadTest, withoutTraffic } from '../../../domain/health/limits/loadTests';
+import { isNearLoadTest, withoutTraffic } from '../../../domain/health/limits/peakLoad';
 import { simulateHistory } from '../../../domain/health/limits/sampleHistory';
 import { measureUsage } from '../../../domain/health/limits/usage';
 import { isSimulated } from '../../../domain/health/monitoring/ensembleSample';

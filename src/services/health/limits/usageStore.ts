@@ -5,8 +5,11 @@ import { Limiter } from '../../../base/async';
 import { isObject, type JsonObject } from '../../../base/json';
 import { isProblems } from '../../../domain/common/problem';
 import { DAY_MS } from '../../../domain/common/time';
-import { isNearLoadTest, withoutTraffic } from '../../../domain/health/limits/loadTests';
-import type { MeasuredThroughput } from '../../../domain/health/limits/throughput';
+import {
+  isNearLoadTest,
+  withoutTraffic,
+  type MeasuredThroughput,
+} from '../../../domain/health/limits/peakLoad';
 import {
   buildUsage,
   maxUsage,

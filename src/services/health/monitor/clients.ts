@@ -1,7 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../../base/userError';
-import type { ClientSession, Ephemerals } from '../../../domain/health/monitoring/clientSession';
-import type { QueryResult } from '../../../domain/health/monitoring/observations';
+import type {
+  ClientSession,
+  Ephemerals,
+  QueryResult,
+} from '../../../domain/health/monitoring/observations';
 import type { KnownServer } from '../../../zk/admin/dynamicConfig';
 import { sendFourLetterWord, type FourLetterWord } from '../../../zk/admin/fourLetterWords';
 import { parseHex, splitLines, parseNumber, parsePairs } from '../../../zk/admin/serverText';

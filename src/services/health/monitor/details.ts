@@ -4,7 +4,7 @@ import * as l10n from '@vscode/l10n';
 import { within } from '../../../base/async';
 import { formatCount, MIB } from '../../../domain/common/numbers';
 import { trackDiskGrowth } from '../../../domain/health/monitoring/details';
-import type { ServerDetails } from '../../../domain/health/monitoring/observations';
+import { type ServerDetails, knownValue } from '../../../domain/health/monitoring/observations';
 import type { ServerSample } from '../../../domain/health/monitoring/sample';
 import type { KnownServer } from '../../../zk/admin/dynamicConfig';
 import { sendFourLetterWord } from '../../../zk/admin/fourLetterWords';
@@ -85,7 +85,7 @@ export async function readDiskBytes(
   options: ReadOptions,
   conf: ServerDetails['conf'],
 ): Promise<number | undefined> {
-  const values = conf.kind === 'known' ? conf.value : undefined;
+  const values = knownValue(conf);
   let sizes: unknown[] = ['dataDirSize', 'dataLogSize'].map((key) => parseNumber(values?.get(key)));
   if (sizes.includes(undefined)) {
     const dirs = await admin.ask(server, 'dirs', exchangeOptions(options));

@@ -1,7 +1,7 @@
-import type { ClientSession } from '../../../domain/health/monitoring/clientSession';
 import type { ServerRefusal } from '../../../domain/health/monitoring/ensembleSample';
+import { type ClientSession, knownValue } from '../../../domain/health/monitoring/observations';
 import { listEphemerals, listSessions } from './clients';
-import { type ReadOptions } from './readServer';
+import type { ReadOptions } from './readServer';
 import type { EnsembleSampler } from './sampler';
 
 /** The client and ephemerals of a session, as reported by the servers. */
@@ -34,7 +34,7 @@ export async function findOwner(
   options: ReadOptions,
 ): Promise<Owner> {
   const lists = await Promise.all(servers.map((server) => listSessions(server, admin, options)));
-  const sessions = lists.flatMap((list) => (list.kind === 'known' ? list.value : []));
+  const sessions = lists.flatMap((list) => knownValue(list) ?? []);
   const client = sessions.find(({ id }) => id === sessionId);
   const silentMs = client && measureSilence(client, sessions);
   const refusals = lists.flatMap((list) => (list.kind === 'refused' ? [list.refusal] : []));

@@ -8,10 +8,12 @@ import {
   memberAt,
   type MemberSample,
   SAMPLE_TIMEOUT_MS,
+  isSilent,
 } from '../../../domain/health/monitoring/ensembleSample';
 import {
   ensembleWindow,
   type EnsembleWindow,
+  type Reading,
 } from '../../../domain/health/monitoring/ensembleWindow';
 import type { KnownServer } from '../../../zk/admin/dynamicConfig';
 import type { ZkClient } from '../../../zk/api/client';
@@ -23,16 +25,6 @@ import { type ConfigReader, Members } from './members';
 import { type ReadOptions, readServer } from './readServer';
 import { chooseTargets, SelfReports, type SelfReportScope } from './selfReports';
 import { type EnsembleRoute, TrustedHosts } from './trustedHosts';
-
-/**
- * A sample and the activity since the previous sample, or since an earlier sample if the previous
- * one is too recent.
- */
-export interface Reading {
-  readonly sample: EnsembleSample;
-  /** Undefined for the first sample after a pause. */
-  readonly window: EnsembleWindow | undefined;
-}
 
 export interface SamplerOptions {
   readonly connectionId: string;
@@ -286,13 +278,13 @@ export class EnsembleSampler implements Disposable {
           ),
         ),
       );
-    const isSilent = (members: readonly MemberSample[]): boolean =>
-      members.every(({ kind }) => kind === 'unreachable' || kind === 'notAsked');
+
     const members = await ask(this.servers);
     const listed = members.filter(({ id }) => id !== undefined);
-    if (listed.length === 0 || !isSilent(listed) || !this.members.areConfigured) return members;
+    if (listed.length === 0 || !listed.every(isSilent) || !this.members.areConfigured)
+      return members;
     const others = await ask(this.members.connectStringServers);
-    if (isSilent(others)) return members;
+    if (others.every(isSilent)) return members;
     this.members.useConnectString();
     return others;
   }

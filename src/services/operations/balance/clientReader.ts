@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../../base/userError';
-import type { Ephemerals } from '../../../domain/health/monitoring/clientSession';
 import {
   type ClientSurvey,
   servingMembers,
@@ -13,7 +12,7 @@ import {
   sampleOf,
   type ServerRefusal,
 } from '../../../domain/health/monitoring/ensembleSample';
-import type { QueryResult } from '../../../domain/health/monitoring/observations';
+import type { Ephemerals, QueryResult } from '../../../domain/health/monitoring/observations';
 import { type PathCounters, readPathCounters } from '../../../domain/operations/balance/pathRates';
 import type { KnownServer } from '../../../zk/admin/dynamicConfig';
 import { sendFourLetterWord } from '../../../zk/admin/fourLetterWords';
@@ -51,7 +50,7 @@ export class ClientReader {
    * Samples the servers, then lists the clients of those that are serving.
    * @param forRates repeats a slow request, unless the length of the list explains it
    * @param withOwn also lists our own session
-   * @param withAccounts first asks each server for its own ID and member list
+   * @param withSelfReports first asks each server for its own ID and member list
    */
   async survey({
     forRates = false,

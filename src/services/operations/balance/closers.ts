@@ -4,9 +4,9 @@ import * as l10n from '@vscode/l10n';
 import { within } from '../../../base/async';
 import { UserError } from '../../../base/userError';
 import { groupBy } from '../../../domain/common/groupBy';
-import type { ClientSession } from '../../../domain/health/monitoring/clientSession';
 import { clientHost } from '../../../domain/health/monitoring/clientSurvey';
 import { type EnsembleSample, isSimulated } from '../../../domain/health/monitoring/ensembleSample';
+import type { ClientSession } from '../../../domain/health/monitoring/observations';
 import {
   applyPrefix,
   buildCloseCommand,
@@ -29,6 +29,7 @@ type Servers = Pick<ClientReader, 'serverAt' | 'options'>;
 /** A way to close connections, with what it needs from the user. */
 export type CloseChoice =
   | { readonly method: 'prefix'; readonly prefix: Command; readonly listeners: readonly string[] }
+  /** `prompt` shows the commands, and resolves when the user has run them or has canceled. */
   | { readonly method: 'manual'; readonly prompt: (commands: string) => Promise<void> }
   | { readonly method: 'simulated' };
 
@@ -64,10 +65,14 @@ export function createCloser(
     case 'prefix':
       return prefixCloser(servers, choice.prefix, choice.listeners, onRun);
     case 'manual':
-      return manualCloser(servers, (commands) => {
-        onRun(`showing commands\n${commands}`);
-        return choice.prompt(commands);
-      });
+      return {
+        async close(batch) {
+          const commands = await formatCommands(servers, batch);
+          onRun(`showing commands\n${commands}`);
+          await choice.prompt(commands);
+          return batch;
+        },
+      };
     case 'simulated':
       return simulatedCloser(servers, onRun);
   }
@@ -129,19 +134,6 @@ export async function formatCommands(
     ...commands.map(({ command }) => command.join(' ')),
   ]);
   return `${lines.join('\n')}\n`;
-}
-
-/**
- * Lets the user close the connections.
- * @param prompt shows the commands, and resolves when the user has run them or has canceled
- */
-function manualCloser(servers: Servers, prompt: (commands: string) => Promise<void>): Closer {
-  return {
-    async close(batch) {
-      await prompt(await formatCommands(servers, batch));
-      return batch;
-    },
-  };
 }
 
 /**

@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../../base/userError';
 import { computeClientRates } from '../../../domain/health/monitoring/clientRates';
-import type { ClientSession } from '../../../domain/health/monitoring/clientSession';
 import {
   allClients,
   type ClientSurvey,
@@ -9,6 +8,7 @@ import {
 } from '../../../domain/health/monitoring/clientSurvey';
 import { modelEnsemble } from '../../../domain/health/monitoring/ensembleModel';
 import { hasAllMembers } from '../../../domain/health/monitoring/ensembleSample';
+import { type ClientSession, knownValue } from '../../../domain/health/monitoring/observations';
 import { findDanger, reportsDangers } from '../../../domain/operations/balance/danger';
 import {
   findSessionProtection,
@@ -133,11 +133,7 @@ async function completeInput(
   const survey = measureMs === undefined ? first : await reader.survey();
   const rates = measureMs === undefined ? undefined : computeClientRates(first, survey);
   // Locks change hands, so the owners are read last, and again before every batch.
-  const ephemerals = await reader.ephemerals();
-  const sessionStates = findSessionStates(
-    survey,
-    ephemerals.kind === 'known' ? ephemerals.value : undefined,
-  );
+  const sessionStates = findSessionStates(survey, knownValue(await reader.ephemerals()));
   return { survey, sessionStates, included, rates };
 }
 

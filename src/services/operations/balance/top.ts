@@ -7,8 +7,8 @@ import {
   rankClients,
   type RankedClient,
 } from '../../../domain/health/monitoring/clientRates';
-import type { Ephemerals } from '../../../domain/health/monitoring/clientSession';
 import type { ClientSurvey } from '../../../domain/health/monitoring/clientSurvey';
+import { type Ephemerals, knownValue } from '../../../domain/health/monitoring/observations';
 import { listAddresses } from '../../../domain/health/monitoring/serverNames';
 import { stepsOf } from '../../../domain/health/rules/server/history';
 import { type PathRate, rankPaths } from '../../../domain/operations/balance/pathRates';
@@ -95,8 +95,8 @@ export async function measureTop(reader: ClientReader, options: TopOptions): Pro
     clients: rankClients(survey, computeClientRates(first, survey)),
     paths: intervals.length > 0 ? rankPaths(intervals, ownReads) : undefined,
     sessionRate: connects.length > 0 ? sum(connects) : undefined,
-    ephemerals: ephemerals?.kind === 'known' ? ephemerals.value : undefined,
-    watches: watches?.kind === 'known' ? watches.value : undefined,
+    ephemerals: knownValue(ephemerals),
+    watches: knownValue(watches),
     notMeasured,
   };
 }

@@ -1,7 +1,9 @@
+import { isSimulated } from '../../../domain/health/monitoring/ensembleSample';
+import { restartSimulatedServer } from '../../../zk/admin/fourLetterWords';
+import { exchangeOptions } from '../../health/monitor/readServer';
 import type { EnsembleSampler } from '../../health/monitor/sampler';
 import type { RolloutDriver } from './driver';
 import { findPodGroup, type PodGroup, readPods } from './podEnsemble';
-import { findSimulatedDriver } from './simulatedDriver';
 
 /** A way to start, restart and stop an ensemble's servers. */
 export type RolloutWay =
@@ -33,4 +35,17 @@ export async function listWays(
   if (!pods || !(await readPods(pods, signal).catch(() => undefined))) return always;
   // Only kubectl applies the stages of a manifest.
   return [...(isPlan ? [] : always), { kind: 'kubectl', pods }];
+}
+
+/** Returns a driver that has the sandbox's servers restart themselves, or undefined for real ones. */
+async function findSimulatedDriver(sampler: EnsembleSampler): Promise<RolloutDriver | undefined> {
+  if (!isSimulated((await sampler.sampleNow()).sample)) return undefined;
+  return {
+    async act({ step }, signal) {
+      const server = sampler.servers.find(({ id }) => id === step.id);
+      if (!server) throw new Error(`the sandbox has no server ${step.id}`);
+      const options = exchangeOptions({ ...sampler.readOptions, signal });
+      await restartSimulatedServer(server.target, options);
+    },
+  };
 }

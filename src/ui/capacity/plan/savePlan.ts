@@ -24,7 +24,7 @@ export async function savePlan(services: Services, connectionId: string): Promis
     offerFolder(ui, l10n.t('A plan is saved as a file in the workspace. Open a folder first.'));
     return;
   }
-  const sampler = (await services.samplers.load()).of(connectionId);
+  const sampler = (await services.samplers.get()).of(connectionId);
   const { client, options } = requireSession(services, connectionId);
   if (!sampler) return;
   const profile = connections.find(connectionId);

@@ -14,7 +14,7 @@ export function registerBalance(services: Services): Disposable {
   const documents = store.add(new ResponseDocuments('zkrebalance'));
   const run = async (row?: { readonly connectionId?: string }): Promise<void> => {
     const session = await chooseSession(sessions, ui, connections, row?.connectionId);
-    const sampler = session && (await samplers.load()).of(session.id);
+    const sampler = session && (await samplers.get()).of(session.id);
     if (!session || !sampler) return;
     const { ClientReader } = await import('../../../services/operations/balance/clientReader');
     const { rebalanceClients } = await import('./rebalanceClients');

@@ -55,7 +55,7 @@ export async function startRollout(services: Services, choices: RolloutChoices):
   const { sessions, connections, rollouts } = services;
   const { plan, only, startsOver = false } = choices;
   const session = await chooseSession(sessions, services.ui, connections, choices.connectionId);
-  const sampler = session && (await services.samplers.load()).of(session.id);
+  const sampler = session && (await services.samplers.get()).of(session.id);
   if (!session || !sampler) return;
   const connectionId = session.id;
   const showHealth = (): Thenable<undefined> =>

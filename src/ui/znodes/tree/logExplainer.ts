@@ -134,7 +134,7 @@ export class LogExplainer extends DisposableOwner {
 
   /** Only findings and claims count here. The Health page lists what could not be checked. */
   private async check({ id }: Session, signal: AbortSignal): Promise<LiveReport | undefined> {
-    const sampler = (await this.services.samplers.load()).of(id);
+    const sampler = (await this.services.samplers.get()).of(id);
     if (!sampler) return undefined;
     const { findings, claims } = await runCheck({ sampler, durationMs: LIVE_CHECK_MS, signal });
     return { report: { findings, claims, notChecked: [], passed: [] }, now: Date.now() };
@@ -333,9 +333,7 @@ function search(
   const listEphemerals = async (sessionId: bigint): Promise<readonly ZPath[]> => {
     // A past state has no servers to ask, and live ones may refuse.
     const sampler =
-      profile?.origin === 'dataFolder'
-        ? undefined
-        : (await services.samplers.load()).of(session.id);
+      profile?.origin === 'dataFolder' ? undefined : (await services.samplers.get()).of(session.id);
     if (sampler && !sampler.latest) await sampler.sampleNow();
     const options = { timeoutMs: SERVER_TIMEOUT_MS, signal, now: Date.now };
     const owner =

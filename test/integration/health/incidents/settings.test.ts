@@ -33,8 +33,11 @@ test('a check finds a different setting, compares a plan, ignores pings and foll
     title: 'Different settings on server 2: minSessionTimeout',
     servers: [ensemble.servers[1]?.connectString],
   });
-  expect(report.plan?.findings).toMatchObject([{ rule: 'plan-differs', severity: 'info' }]);
-  expect(report.plan?.notChecked).toEqual([]);
+  const isAboutPlan = ({ rule }: { rule: string }) => /^plan-|^ensemble-too-small$/.test(rule);
+  expect(report.findings.filter(isAboutPlan)).toMatchObject([
+    { rule: 'plan-differs', severity: 'info' },
+  ]);
+  expect(report.notChecked.filter(isAboutPlan)).toEqual([]);
 
   // Start a new cache period, so that only the change itself can reveal the new members.
   await sampler.include(follower.connectString);

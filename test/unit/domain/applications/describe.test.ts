@@ -111,14 +111,13 @@ describe('describeZnode', () => {
       const { tree } = incidents.reduce((a, b) => (b.required.length > a.required.length ? b : a));
       for (const path of tree.nodes.keys()) {
         tree.reads.length = 0;
-        const { reads, description } = await describeZnode(path as ZPath, tree.source(), {
+        const { description } = await describeZnode(path as ZPath, tree.source(), {
           now: tree.now,
           chroot: '',
         });
-        expect(new Set(reads.map((read) => `${read.kind} ${read.path}`)), path).toEqual(
-          new Set(tree.reads),
+        expect(new Set(tree.reads).size, path).toBeLessThanOrEqual(
+          MAX_ROW_READS + path.split('/').length,
         );
-        expect(reads.length, path).toBeLessThanOrEqual(MAX_ROW_READS + path.split('/').length);
         expect(description?.status, path).not.toBe('unknown');
       }
     },

@@ -105,7 +105,7 @@ function gradeDisk(growth: Partial<DiskGrowth>) {
 function gradeBalance(counts: readonly number[], maxFiles = 10_000) {
   const clients = clientsOn(...counts);
   const values = { open_file_descriptor_count: 800, max_file_descriptor_count: maxFiles };
-  return severityOf(clientsUnbalanced(observeClients(3, clients, clients, values)));
+  return severityOf([clientsUnbalanced(observeClients(3, clients, clients, values))].flat());
 }
 
 /** Takes each session's requests per second. */
@@ -115,7 +115,7 @@ function gradeRates(...rates: number[]) {
     const requests = 10 * (rates[i] ?? 0);
     return { ...session, received: 1 + requests, lastXid: requests };
   });
-  return severityOf(noisyClient(observeClients(3, idle, busy)));
+  return severityOf([noisyClient(observeClients(3, idle, busy))].flat());
 }
 
 function gradeLimit(share: number, days?: number) {

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { ClientSession } from '../../../../src/domain/health/monitoring/clientSession';
+import type { ClientSession } from '../../../../src/domain/health/monitoring/observations';
 import type { ClientReader } from '../../../../src/services/operations/balance/clientReader';
 import { listMembers } from '../../../../src/ui/health/servers';
 import { SessionList } from '../../../../src/ui/health/sessionList';

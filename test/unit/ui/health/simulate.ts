@@ -1,8 +1,10 @@
 import { Emitter } from '../../../../src/base/event';
 import type { Report } from '../../../../src/domain/findings/finding';
-import type { ChartReading } from '../../../../src/domain/health/charts/rows';
 import type { MemberSample } from '../../../../src/domain/health/monitoring/ensembleSample';
-import { ensembleWindow } from '../../../../src/domain/health/monitoring/ensembleWindow';
+import {
+  type Reading,
+  ensembleWindow,
+} from '../../../../src/domain/health/monitoring/ensembleWindow';
 import type { ServerObservations } from '../../../../src/domain/health/monitoring/observations';
 import { checkServers } from '../../../../src/domain/health/rules/serverRules';
 import type { HealthSource } from '../../../../src/ui/health/controller';
@@ -52,7 +54,7 @@ export interface Event {
  * rises and falls over half an hour.
  */
 export class SimulatedEnsemble implements HealthSource {
-  readonly readings: ChartReading[] = [];
+  readonly readings: Reading[] = [];
   holders = 0;
   private readonly sampled = new Emitter<Report>();
   private readonly counters: Counters[];
@@ -91,7 +93,7 @@ export class SimulatedEnsemble implements HealthSource {
   step(
     { leader, lost = [], idle = [], reset, hasWrites = true }: Event = {},
     afterMs = INTERVAL_MS,
-  ): ChartReading {
+  ): Reading {
     this.at += afterMs;
     this.ticks++;
     const seconds = afterMs / 1000;

@@ -1,19 +1,19 @@
 import * as l10n from '@vscode/l10n';
 import type { Finding } from '../../../findings/finding';
 import { sortFindings } from '../../../findings/report';
-import type { RuleFinding } from '../../../findings/rule';
+import { type RuleFinding, mergeSteps } from '../../../findings/rule';
 import { CLAIM_MS } from '../../../findings/thresholds';
 
 /** Adds other findings' servers and remedies to a finding, and makes it an error if one of them is. */
 export function absorb<T extends RuleFinding>(finding: T, others: readonly RuleFinding[]): T {
   if (others.length === 0) return finding;
   const all = [finding, ...others];
-  const steps = new Map(all.flatMap(({ remedy }) => remedy).map((step) => [step.text, step]));
+
   return {
     ...finding,
     severity: others.some(({ severity }) => severity === 'error') ? 'error' : finding.severity,
     servers: [...new Set(all.flatMap(({ servers = [] }) => servers))],
-    remedy: [...steps.values()].sort((a, b) => Number(!!a.destroys) - Number(!!b.destroys)),
+    remedy: mergeSteps(...all.map(({ remedy }) => remedy)),
   };
 }
 

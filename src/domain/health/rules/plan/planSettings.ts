@@ -68,22 +68,20 @@ export function planDiffers(observations: PlanObservations): RuleOutcome[] {
     ...harmless.filter(({ planFix }) => planFix).map((fixable) => [fixable]),
     settings,
   ];
-  const findings = groups.flatMap((group): RuleFinding[] => {
+  const findings = groups.flatMap((group): RuleFinding | [] => {
     const [first] = group;
     if (!first) return [];
     const texts = group.length > 1 ? group.map(({ text }) => l10n.t('{0}.', text)) : [];
-    return [
-      {
-        severity: 'info',
-        title:
-          group.length > 1 ? l10n.t('{0} settings differ from the plan', group.length) : first.text,
-        shortTitle: l10n.t('Differs from the plan'),
-        evidence: [...texts, l10n.t('This does not make the ensemble too small.')].join(' '),
-        remedy: [{ text: l10n.t('Change the servers or the plan.') }],
-        servers: [...new Set(group.flatMap(({ servers = [] }) => servers))],
-        planFix: first.planFix,
-      },
-    ];
+    return {
+      severity: 'info',
+      title:
+        group.length > 1 ? l10n.t('{0} settings differ from the plan', group.length) : first.text,
+      shortTitle: l10n.t('Differs from the plan'),
+      evidence: [...texts, l10n.t('This does not make the ensemble too small.')].join(' '),
+      remedy: [l10n.t('Change the servers or the plan.')],
+      servers: [...new Set(group.flatMap(({ servers = [] }) => servers))],
+      planFix: first.planFix,
+    };
   });
   return [...findings, ...findSettingGaps(observations)];
 }
@@ -241,7 +239,7 @@ function judgeGoals({ limits, load }: PlanObservations): RuleOutcome[] {
     [limits.writeTime, (load.writeMs ?? 0) / 1000, 'writeTime'],
     [limits.requests, (load.reads ?? 0) + load.pings + load.writes, 'reads'],
   ] as const;
-  return goals.flatMap(([{ title, unit, bound, remedy }, used, chart]): RuleOutcome[] => {
+  return goals.flatMap(([{ title, unit, bound, remedy }, used, chart]): RuleOutcome | [] => {
     if (used <= bound) return [];
     const [measured, goal] = [valueText(used, unit), valueText(bound, unit)];
     if (load.seconds < LATENCY_SECONDS) {
@@ -249,21 +247,19 @@ function judgeGoals({ limits, load }: PlanObservations): RuleOutcome[] {
         '{0} exceeds the goal, but judging that takes a minute of watching.',
         measured,
       );
-      return [{ subject: title, reason }];
+      return { subject: title, reason };
     }
-    return [
-      {
-        severity: 'warning',
-        title: l10n.t('{0}: {1} measured, and the goal is {2}', title, measured, goal),
-        shortTitle: l10n.t('Too small for the plan'),
-        evidence: l10n.t(
-          'That is the mean over {0} s, at {1} writes/s.',
-          short(load.seconds),
-          short(load.writes),
-        ),
-        remedy: [{ text: remedy }],
-        chart,
-      },
-    ];
+    return {
+      severity: 'warning',
+      title: l10n.t('{0}: {1} measured, and the goal is {2}', title, measured, goal),
+      shortTitle: l10n.t('Too small for the plan'),
+      evidence: l10n.t(
+        'That is the mean over {0} s, at {1} writes/s.',
+        short(load.seconds),
+        short(load.writes),
+      ),
+      remedy: [remedy],
+      chart,
+    };
   });
 }

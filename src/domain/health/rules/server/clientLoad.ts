@@ -2,14 +2,14 @@ import * as l10n from '@vscode/l10n';
 import { sum, sumOf } from '../../../common/arithmetic';
 import { groupBy } from '../../../common/groupBy';
 import { formatCount, short, wholePercent } from '../../../common/numbers';
-import type { RuleOutcome } from '../../../findings/rule';
+import type { RuleResult } from '../../../findings/rule';
 import { NOISY, OVERLOAD, SUSTAINED_SAMPLES, UNBALANCED } from '../../../findings/thresholds';
 import { displayName } from '../../../znodes/displayName';
 import { formatSessionId } from '../../../znodes/format';
 import { computeClientRates, rankClients } from '../../monitoring/clientRates';
 import { clientHost, servingMembers, toSurvey } from '../../monitoring/clientSurvey';
 import { memberAt, type MemberSample, roleOf, sampleOf } from '../../monitoring/ensembleSample';
-import type { ServerObservations } from '../../monitoring/observations';
+import { type ServerObservations, knownValue } from '../../monitoring/observations';
 import { memberAddresses, nameServers } from '../../monitoring/serverNames';
 import { findGaps } from './gaps';
 
@@ -32,7 +32,7 @@ export function isUneven(counts: readonly number[]): boolean {
 }
 
 /** Reports servers with far fewer or far more clients than the others. */
-export function clientsUnbalanced(observations: ServerObservations): RuleOutcome[] {
+export function clientsUnbalanced(observations: ServerObservations): RuleResult {
   const sample = observations.samples.at(-1);
   const serving = sample ? servingMembers(sample) : [];
   const subject = l10n.t('Balance of clients');
@@ -40,7 +40,7 @@ export function clientsUnbalanced(observations: ServerObservations): RuleOutcome
   if (gaps.length > 0) return gaps;
   if (serving.length === 0 || serving.some((member) => Number.isNaN(connectionsOf(member)))) {
     const reason = l10n.t('The servers did not report their connections.');
-    return [{ subject, reason }];
+    return { subject, reason };
   }
   const members = withoutShieldedVoters(serving);
   const counts = members.map(connectionsOf);
@@ -62,17 +62,15 @@ export function clientsUnbalanced(observations: ServerObservations): RuleOutcome
     counts.map(formatCount).join(' / '),
     formatCount(Math.round(mean)),
   );
-  return [
-    {
-      severity: harm ? 'warning' : 'info',
-      title,
-      evidence: `${split} ${harm ?? l10n.t('No harm has been observed.')}`,
-      cause: l10n.t("Possible causes: a server restarted, or clients' connect strings omit it."),
-      remedy: [{ text: l10n.t('Run Rebalance Clients, or zkw rebalance.') }],
-      servers: memberAddresses(underloaded.length > 0 ? underloaded : [fullest]),
-      chart: 'connections',
-    },
-  ];
+  return {
+    severity: harm ? 'warning' : 'info',
+    title,
+    evidence: `${split} ${harm ?? l10n.t('No harm has been observed.')}`,
+    cause: l10n.t("Possible causes: a server restarted, or clients' connect strings omit it."),
+    remedy: [l10n.t('Run Rebalance Clients, or zkw rebalance.')],
+    servers: memberAddresses(underloaded.length > 0 ? underloaded : [fullest]),
+    chart: 'connections',
+  };
 }
 
 /** Pointing all clients at observers is a recommended design, and leaves the voters empty. */
@@ -94,7 +92,7 @@ function describeHarm(member: MemberSample, observations: ServerObservations): s
   }
   const { conf, clients } = observations.details.get(member.address) ?? {};
   const limit = (conf?.kind === 'known' && Number(conf.value.get('maxClientCnxns'))) || Infinity;
-  const byHost = groupBy(clients?.kind === 'known' ? clients.value : [], clientHost);
+  const byHost = groupBy(knownValue(clients) ?? [], clientHost);
   if ([...byHost.values()].some(({ length }) => length > UNBALANCED.limitShare * limit)) {
     return l10n.t('One address is close to maxClientCnxns on {0}.', name);
   }
@@ -111,7 +109,7 @@ function isFallingBehind(address: string, { samples }: ServerObservations): bool
 }
 
 /** Reports one session, or else one address, that sends most of the ensemble's requests. */
-export function noisyClient(observations: ServerObservations): RuleOutcome[] {
+export function noisyClient(observations: ServerObservations): RuleResult {
   const { samples, details, previousDetails, ownSession } = observations;
   const sample = samples.at(-1);
   const subject = l10n.t('Requests by client');
@@ -121,11 +119,11 @@ export function noisyClient(observations: ServerObservations): RuleOutcome[] {
   const refusal = survey?.unlisted.find((server) => server.refusal)?.refusal;
   if (refusal) {
     const reason = l10n.t('{0} failed ({1}).', refusal.source, refusal.reason);
-    return [{ subject, reason, setting: refusal.remedy }];
+    return { subject, reason, setting: refusal.remedy };
   }
   const previous = sample && toSurvey(sample, previousDetails, ownSession);
   if (!survey || !previous?.servers.length || previous.unlisted.length > 0) {
-    return [{ subject, reason: l10n.t('The clients have not been listed twice yet.') }];
+    return { subject, reason: l10n.t('The clients have not been listed twice yet.') };
   }
   const rates = computeClientRates(previous, survey);
   const total = sum(rates.values());
@@ -155,18 +153,16 @@ export function noisyClient(observations: ServerObservations): RuleOutcome[] {
   const text = l10n.t(
     'Check that client for a polling or retry loop. Moving it would only move the load.',
   );
-  return [
-    {
-      severity: isHarmful ? 'warning' : 'info',
-      title: l10n.t(
-        '{0} sends {1} of all requests',
-        displayName(host.host),
-        wholePercent(requestsPerSecond / total),
-      ),
-      shortTitle: l10n.t('One busy client'),
-      evidence: `${evidence} ${harm}`,
-      remedy: [{ text }],
-      chart: 'reads',
-    },
-  ];
+  return {
+    severity: isHarmful ? 'warning' : 'info',
+    title: l10n.t(
+      '{0} sends {1} of all requests',
+      displayName(host.host),
+      wholePercent(requestsPerSecond / total),
+    ),
+    shortTitle: l10n.t('One busy client'),
+    evidence: `${evidence} ${harm}`,
+    remedy: [text],
+    chart: 'reads',
+  };
 }

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../../common/groupBy';
 import { formatTime } from '../../../common/time';
-import type { RuleFinding, RuleOutcome } from '../../../findings/rule';
+import type { RuleFinding, RuleOutcome, RuleResult } from '../../../findings/rule';
 import { ALL_PERMISSIONS, isAnyone } from '../../../znodes/acl';
 import { displayName } from '../../../znodes/displayName';
 import { ROOT } from '../../../znodes/path';
 import type { EnsembleSample, Member } from '../../monitoring/ensembleSample';
-import type { ServerObservations } from '../../monitoring/observations';
+import { type ServerObservations, knownValue } from '../../monitoring/observations';
 import { memberAddresses, nameServers } from '../../monitoring/serverNames';
 import { detailObstacle, findGaps } from './gaps';
 import { answeringMembers, recentSamples } from './history';
@@ -32,10 +32,8 @@ export function configDiffers(observations: ServerObservations): RuleOutcome[] {
     },
   );
   const settings = answeringMembers(observations).flatMap((member) => {
-    const conf = details.get(member.address)?.conf;
-    return conf?.kind === 'known'
-      ? [...conf.value].map(([key, value]) => ({ member, key, value }))
-      : [];
+    const conf = knownValue(details.get(member.address)?.conf) ?? [];
+    return [...conf].map(([key, value]) => ({ member, key, value }));
   });
   const differences = [...groupBy(settings, ({ key }) => key)]
     .filter(([key]) => !PER_SERVER.test(key) && !SECRET.test(key))
@@ -75,11 +73,9 @@ export function configDiffers(observations: ServerObservations): RuleOutcome[] {
       .join(' '),
     cause: l10n.t('Possible causes: a server missed a change, or was not restarted after it.'),
     remedy: [
-      {
-        text: l10n.t(
-          'Make the files agree. Restart one server at a time, and only while all others are in the quorum.',
-        ),
-      },
+      l10n.t(
+        'Make the files agree. Restart one server at a time, and only while all others are in the quorum.',
+      ),
     ],
     servers: memberAddresses([...odd]),
   };
@@ -130,11 +126,7 @@ export function adminServerOpen(observations: ServerObservations): RuleOutcome[]
         command: 'admin.serverAddress=127.0.0.1',
       },
       ...(servesData
-        ? [
-            {
-              text: l10n.t("Or restrict the root znode's ACL, if all its clients sign in."),
-            },
-          ]
+        ? [l10n.t("Or restrict the root znode's ACL, if all its clients sign in.")]
         : []),
     ],
     paths: [ROOT],
@@ -148,7 +140,7 @@ const configuredMembers = ({ members }: EnsembleSample): Member[] =>
   members.filter(({ id, isVoter }) => id !== undefined && isVoter !== undefined);
 
 /** Reports the latest `reconfig` that added or removed servers. */
-export function membersChanged(observations: ServerObservations): RuleOutcome[] {
+export function membersChanged(observations: ServerObservations): RuleResult {
   const complete = recentSamples(observations).filter((sample) => {
     const { voters = NaN, observers = 0 } = sample.configured ?? {};
     return configuredMembers(sample).length === voters + observers;
@@ -168,14 +160,12 @@ export function membersChanged(observations: ServerObservations): RuleOutcome[] 
     ...(removed.length > 0 ? [l10n.t('removed {0}', nameServers(removed))] : []),
   ];
   const time = formatTime(after.at, complete.at(-1)?.at);
-  return [
-    {
-      severity: 'info',
-      title: l10n.t('Reconfigured at {0}: {1}', time, parts.join('; ')),
-      shortTitle: l10n.t('Members changed'),
-      evidence: l10n.t('Voters now: {0}.', after.configured?.voters ?? 0),
-      remedy: [{ text: l10n.t("Update the clients' connect strings.") }],
-      at: after.at,
-    },
-  ];
+  return {
+    severity: 'info',
+    title: l10n.t('Reconfigured at {0}: {1}', time, parts.join('; ')),
+    shortTitle: l10n.t('Members changed'),
+    evidence: l10n.t('Voters now: {0}.', after.configured?.voters ?? 0),
+    remedy: [l10n.t("Update the clients' connect strings.")],
+    at: after.at,
+  };
 }

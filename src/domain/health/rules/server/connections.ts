@@ -4,13 +4,12 @@ import { sumOf } from '../../../common/arithmetic';
 import { groupBy } from '../../../common/groupBy';
 import { formatCount } from '../../../common/numbers';
 import { formatTime } from '../../../common/time';
-import type { RemedyStep } from '../../../findings/finding';
-import type { RuleFinding, RuleOutcome } from '../../../findings/rule';
+import type { RuleFinding, RuleOutcome, RuleStep } from '../../../findings/rule';
 import { displayName } from '../../../znodes/displayName';
 import { clientHost } from '../../monitoring/clientSurvey';
 import { modelEnsemble } from '../../monitoring/ensembleModel';
 import { type MemberSample, memberAt } from '../../monitoring/ensembleSample';
-import type { ServerObservations } from '../../monitoring/observations';
+import { type ServerObservations, knownValue } from '../../monitoring/observations';
 import type { ServerSample } from '../../monitoring/sample';
 import { memberAddresses, nameServers } from '../../monitoring/serverNames';
 import { counterObstacle, detailObstacle, findGaps, numericSetting } from './gaps';
@@ -60,7 +59,7 @@ export function findBusiestHost(observations: ServerObservations): BusiestHost |
   const sessions = new Map(
     members
       .map((member) => detailsOf(member)?.clients)
-      .flatMap((clients) => (clients?.kind === 'known' ? clients.value : []))
+      .flatMap((clients) => knownValue(clients) ?? [])
       .map((client) => [client.id, client]),
   );
   const [top] = [...groupBy([...sessions.values()], clientHost)].sort(
@@ -83,8 +82,8 @@ function describeHost(busiest: BusiestHost | undefined): string[] {
   ];
 }
 
-const limitRemedy = (busiest: BusiestHost | undefined): RemedyStep[] => [
-  { text: l10n.t('Check that application for leaked connections. One per process is enough.') },
+const limitRemedy = (busiest: BusiestHost | undefined): RuleStep[] => [
+  l10n.t('Check that application for leaked connections. One per process is enough.'),
   {
     text: l10n.t(
       'Otherwise raise the limit that was reached: maxClientCnxns per address, maxCnxns in total, or the zookeeper.connection_throttle_* rate. Restart one server at a time, and only while all others are in the quorum.',

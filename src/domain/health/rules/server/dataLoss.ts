@@ -42,12 +42,10 @@ export function dataVanished(observations: ServerObservations): RuleOutcome[] {
       formatZxid(loss.zxid),
     ),
     remedy: [
-      ...(outsiders.length > 0 ? [{ text: backUp }] : []),
-      {
-        text: l10n.t(
-          'If this was not intended, stop the applications and back up every data folder before you restart a server.',
-        ),
-      },
+      ...(outsiders.length > 0 ? [backUp] : []),
+      l10n.t(
+        'If this was not intended, stop the applications and back up every data folder before you restart a server.',
+      ),
     ],
     servers: memberAddresses(outsiders),
     chart: 'znodes',
@@ -95,7 +93,7 @@ export function filesGone(observations: ServerObservations): RuleOutcome[] {
     cause: l10n.t(
       'Possible causes: a cleanup job, as in /tmp, or an unmounted or unreadable volume.',
     ),
-    remedy: [{ text: l10n.t('Export the znodes now.') }, { text: cure }],
+    remedy: [l10n.t('Export the znodes now.'), cure],
     servers: addresses,
   } as const;
   return [finding, ...gaps];

@@ -94,7 +94,7 @@ function describeSlowDisks(
     cause: l10n.t('Possible causes: a shared, throttled or failing disk.'),
     remedy: [
       { text: l10n.t("Check the disk's utilization on the host."), command: 'iostat -x 1' },
-      { text: l10n.t('Put the transaction log (dataLogDir) on a disk of its own.') },
+      l10n.t('Put the transaction log (dataLogDir) on a disk of its own.'),
     ],
     servers: memberAddresses(members),
     chart: 'fsyncTime',
@@ -107,26 +107,24 @@ const isUnpurged = ({ since, at, snapshots, startBytes, bytes: now }: DiskGrowth
 /** Reports data folders that only grow. No command reveals the purge settings themselves. */
 export function logsNotPurged(observations: ServerObservations): RuleOutcome[] {
   const { details } = observations;
-  const findings = answeringMembers(observations).flatMap((member): RuleFinding[] => {
+  const findings = answeringMembers(observations).flatMap((member): RuleFinding | [] => {
     const disk = details.get(member.address)?.disk;
     if (!disk || !isUnpurged(disk)) return [];
-    return [
-      {
-        severity: 'info',
-        title: capitalize(l10n.t('{0} may never purge its logs', nameServers([member]))),
-        shortTitle: l10n.t('Logs not purged'),
-        evidence: l10n.t(
-          'In {0}, it wrote {1} snapshots, and its data folders grew from {2} to {3} without ever shrinking.',
-          durationText(disk.at - disk.since),
-          disk.snapshots,
-          bytes(disk.startBytes),
-          bytes(disk.bytes),
-        ),
-        cause: l10n.t('Purging is off by default, so the disk fills up.'),
-        remedy: LOSSY_REMEDIES.unpurgedLogs(),
-        servers: [member.address],
-      },
-    ];
+    return {
+      severity: 'info',
+      title: capitalize(l10n.t('{0} may never purge its logs', nameServers([member]))),
+      shortTitle: l10n.t('Logs not purged'),
+      evidence: l10n.t(
+        'In {0}, it wrote {1} snapshots, and its data folders grew from {2} to {3} without ever shrinking.',
+        durationText(disk.at - disk.since),
+        disk.snapshots,
+        bytes(disk.startBytes),
+        bytes(disk.bytes),
+      ),
+      cause: l10n.t('Purging is off by default, so the disk fills up.'),
+      remedy: LOSSY_REMEDIES.unpurgedLogs(),
+      servers: [member.address],
+    };
   });
   const gaps = findGaps(observations, l10n.t('Log purging'), ({ address, sample }) => {
     // Keeper always deletes old snapshots and logs.

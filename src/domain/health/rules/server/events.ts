@@ -12,12 +12,12 @@ import {
 } from '../../monitoring/ensembleSample';
 import { latestEpoch } from '../../monitoring/ensembleWindow';
 import { ERROR_COUNTERS } from '../../monitoring/errorCounters';
-import { lastElection } from '../../monitoring/history';
 import type { ServerObservations } from '../../monitoring/observations';
 import type { ServerSample } from '../../monitoring/sample';
 import { memberAddresses, nameServers } from '../../monitoring/serverNames';
 import { counterObstacle, findGaps, metricObstacle, sampleCountObstacle } from './gaps';
 import {
+  lastElection,
   type Answered,
   answeringMembers,
   currentMembers,
@@ -27,9 +27,8 @@ import {
 } from './history';
 import { durationText } from './pauses';
 
-const readLog = (members: Parameters<typeof nameServers>[0]) => ({
-  text: l10n.t('Read the log of {0}.', nameServers(members)),
-});
+const readLog = (members: Parameters<typeof nameServers>[0]) =>
+  l10n.t('Read the log of {0}.', nameServers(members));
 
 const THREAD_FAILURES = 'unrecoverable_error_count';
 /** Servers that began to serve within this time of each other did so after the same election. */
@@ -67,7 +66,7 @@ export function errorsRising(observations: ServerObservations): RuleOutcome[] {
     ),
   );
   const counters = Object.entries(ERROR_COUNTERS).filter(([name]) => counted.has(name));
-  const findings = counters.flatMap(([name, { describe, isRoutine }]): RuleFinding[] => {
+  const findings = counters.flatMap(([name, { describe, isRoutine }]): RuleFinding | [] => {
     const rises = currentMembers(observations).flatMap((member) => {
       const steps = stepsOf(samples, member.address, ({ errors }) => errors && (errors[name] ?? 0));
       // A difference of two counters wavers, because they aren't read at the same instant.
@@ -79,17 +78,15 @@ export function errorsRising(observations: ServerObservations): RuleOutcome[] {
     const count = formatCount(sumOf(rises, ({ increase }) => increase));
     const isExplained =
       name === THREAD_FAILURES && rises.every(({ after, to }) => isRestartSideEffect(after, to));
-    return [
-      {
-        severity: isRoutine || isExplained ? 'info' : 'warning',
-        title: l10n.t('{0} on {1}', describe(), nameServers(members)),
-        shortTitle: describe(),
-        evidence: l10n.t('The counter {0} rose by {1}.', name, count),
-        remedy: [readLog(members)],
-        servers: memberAddresses(members),
-        at: Math.max(...rises.map(({ to }) => to.at)),
-      },
-    ];
+    return {
+      severity: isRoutine || isExplained ? 'info' : 'warning',
+      title: l10n.t('{0} on {1}', describe(), nameServers(members)),
+      shortTitle: describe(),
+      evidence: l10n.t('The counter {0} rose by {1}.', name, count),
+      remedy: [readLog(members)],
+      servers: memberAddresses(members),
+      at: Math.max(...rises.map(({ to }) => to.at)),
+    };
   });
   const gaps = findGaps(observations, l10n.t('Error counters'), (member) =>
     counterObstacle(observations, member, ({ errors }) => errors),
@@ -105,7 +102,7 @@ function findFlapping(observations: ServerObservations): RuleFinding[] {
   if (epoch === undefined) return [];
   // Every server rejoins after an election, so only the current epoch counts.
   const samples = recent.filter((sample) => latestEpoch(sample) === epoch);
-  return currentMembers(observations).flatMap((member): RuleFinding[] => {
+  return currentMembers(observations).flatMap((member): RuleFinding | [] => {
     const joins = samples.flatMap(
       (sample) => sampleOf(memberAt(sample, member.address))?.totals.joins ?? [],
     );
@@ -115,24 +112,22 @@ function findFlapping(observations: ServerObservations): RuleFinding[] {
       (increase) => Math.max(0, increase),
     );
     if (count < REJOINS) return [];
-    return [
-      {
-        severity: 'warning',
-        title: capitalize(
-          l10n.t('{0} keeps leaving and rejoining the quorum', nameServers([member])),
-        ),
-        evidence: l10n.t(
-          'It rejoined the same leader {0} times in {1}.',
-          formatCount(count),
-          durationText(spanOf(samples)),
-        ),
-        cause: l10n.t(
-          'Possible causes: pauses, a network or disk fault, or a tickTime or syncLimit that is too low.',
-        ),
-        remedy: [readLog([member])],
-        servers: [member.address],
-      },
-    ];
+    return {
+      severity: 'warning',
+      title: capitalize(
+        l10n.t('{0} keeps leaving and rejoining the quorum', nameServers([member])),
+      ),
+      evidence: l10n.t(
+        'It rejoined the same leader {0} times in {1}.',
+        formatCount(count),
+        durationText(spanOf(samples)),
+      ),
+      cause: l10n.t(
+        'Possible causes: pauses, a network or disk fault, or a tickTime or syncLimit that is too low.',
+      ),
+      remedy: [readLog([member])],
+      servers: [member.address],
+    };
   });
 }
 
@@ -192,9 +187,7 @@ export function recentlyStarted(observations: ServerObservations): RuleOutcome[]
       ),
     ),
     shortTitle: l10n.t('Recently started'),
-    remedy: [
-      { text: l10n.t('If this was unplanned, read the log of {0}.', nameServers(suspects)) },
-    ],
+    remedy: [l10n.t('If this was unplanned, read the log of {0}.', nameServers(suspects))],
   };
   return [finding, ...gaps];
 }
@@ -229,9 +222,7 @@ export function sessionStorm(observations: ServerObservations): RuleOutcome[] {
     shortTitle: l10n.t('Many new sessions'),
     evidence: l10n.t('This includes reconnections. Opening and closing a session are both writes.'),
     cause: l10n.t('Possible causes: a client connects for every request, or keeps crashing.'),
-    remedy: [
-      { text: l10n.t("Find its address in the servers' logs, and have it keep one session.") },
-    ],
+    remedy: [l10n.t("Find its address in the servers' logs, and have it keep one session.")],
     chart: 'writes',
   };
   return [finding, ...gaps];

@@ -2,7 +2,11 @@ import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../../common/groupBy';
 import type { RuleGap } from '../../../findings/rule';
 import type { ServerRefusal } from '../../monitoring/ensembleSample';
-import type { ServerDetails, ServerObservations } from '../../monitoring/observations';
+import {
+  type ServerDetails,
+  type ServerObservations,
+  knownValue,
+} from '../../monitoring/observations';
 import type { ServerSample } from '../../monitoring/sample';
 import { memberAddresses } from '../../monitoring/serverNames';
 import { type Answered, answeringMembers, recentSamples } from './history';
@@ -86,6 +90,6 @@ export function numericSetting(
   details: ServerDetails | undefined,
   key: string,
 ): number | undefined {
-  const value = details?.conf.kind === 'known' ? details.conf.value.get(key) : undefined;
+  const value = knownValue(details?.conf)?.get(key);
   return /^\d{1,18}$/.test(value ?? '') ? Number(value) : undefined;
 }

@@ -1,9 +1,14 @@
-import { isProblems } from '../../../common/problem';
 import { EVENT_MS } from '../../../findings/thresholds';
 import { type EnsembleActivity, measureActivity } from '../../monitoring/activity';
-import { type EnsembleSample, type MemberSample, memberAt } from '../../monitoring/ensembleSample';
+import {
+  type EnsembleSample,
+  type MemberSample,
+  memberAt,
+  findLeader,
+  sampleOf,
+} from '../../monitoring/ensembleSample';
 import type { ServerObservations } from '../../monitoring/observations';
-import type { ServerSample } from '../../monitoring/sample';
+import { type ServerSample, reportedEpoch } from '../../monitoring/sample';
 import { breakBetween } from '../../monitoring/serverWindow';
 
 export type Answered = Extract<MemberSample, { kind: 'answered' }>;
@@ -89,7 +94,36 @@ export function measureRecentActivity(
   const last = samples.at(-1);
   for (const first of samples) {
     const load = measureActivity(first, last ?? first);
-    if (!isProblems(load)) return load;
+    if (load) return load;
   }
   return undefined;
+}
+
+/** An election, detected from a series of samples (oldest first). */
+
+export interface Election {
+  /** When the leader was first seen, in milliseconds since the Unix epoch. */
+  readonly at: number;
+  readonly leader: string;
+}
+
+/**
+ * Finds the most recent election: a new epoch. Another leader in the same epoch is only a load
+ * balancer's doing, except that Keeper has no epochs.
+ */
+export function lastElection(samples: readonly EnsembleSample[]): Election | undefined {
+  let known: { leader: string; epoch: number | undefined } | undefined;
+  let found: Election | undefined;
+  for (const sample of samples) {
+    const leader = findLeader(sample);
+    if (leader === undefined) continue;
+    const server = sampleOf(memberAt(sample, leader));
+    const epoch = reportedEpoch(server) ?? known?.epoch;
+    const isNewEpoch = known?.epoch !== undefined && epoch !== undefined && epoch > known.epoch;
+    const hasNoEpoch = server?.isKeeper === true || server?.zxid === undefined;
+    if (known && (hasNoEpoch ? known.leader !== leader : isNewEpoch))
+      found = { at: sample.at, leader };
+    known = { leader, epoch };
+  }
+  return found;
 }

@@ -4,7 +4,7 @@ import { groupBy } from '../../../common/groupBy';
 import { capitalize } from '../../../common/language';
 import { formatCount } from '../../../common/numbers';
 import { DAY_MS, formatDate } from '../../../common/time';
-import type { RuleFinding, RuleOutcome } from '../../../findings/rule';
+import type { RuleFinding, RuleOutcome, RuleResult } from '../../../findings/rule';
 import { CERTIFICATE_DAYS, LIMIT_WARNING } from '../../../findings/thresholds';
 import { displayName } from '../../../znodes/displayName';
 import { memberAt, sampleOf } from '../../monitoring/ensembleSample';
@@ -39,7 +39,7 @@ export function fileDescriptorsLow(observations: ServerObservations): RuleOutcom
         formatCount(maxFiles),
       ),
       cause: l10n.t('Possible causes: a low limit, or a connection leak.'),
-      remedy: [{ text: SERVER_LIMITS.fileDescriptors.remedy(maxFiles) }],
+      remedy: [SERVER_LIMITS.fileDescriptors.remedy(maxFiles)],
       servers: [member.address],
       chart: 'connections',
     }),
@@ -74,7 +74,7 @@ export function certificateExpiring(observations: ServerObservations): RuleOutco
         title: l10n.t('The certificate of {0} expires on {1}', nameServers(members), date),
         shortTitle: l10n.t('Certificate expires'),
         evidence: l10n.t('After that, clients cannot connect with TLS.'),
-        remedy: [{ text: l10n.t('Renew it, and check that the server loads it.') }],
+        remedy: [l10n.t('Renew it, and check that the server loads it.')],
         servers: memberAddresses(members),
       };
     },
@@ -83,18 +83,16 @@ export function certificateExpiring(observations: ServerObservations): RuleOutco
 }
 
 /** Reports servers that run different versions, which is normal only during an upgrade. */
-export function versionsDiffer(observations: ServerObservations): RuleOutcome[] {
+export function versionsDiffer(observations: ServerObservations): RuleResult {
   const known = answeringMembers(observations).filter(({ sample }) => sample.version);
   const versions = [...groupBy(known, ({ sample }) => displayName(sample.version ?? '', 40))];
   if (versions.length < 2) return findGaps(observations, l10n.t('Versions'), () => undefined);
   const parts = versions.map(([version, on]) => l10n.t('{0} on {1}', version, nameServers(on)));
-  return [
-    {
-      severity: 'info',
-      title: l10n.t('The servers run different versions'),
-      shortTitle: l10n.t('Mixed versions'),
-      evidence: l10n.t('{0}.', parts.join('; ')),
-      remedy: [{ text: l10n.t('Finish the upgrade before using new features.') }],
-    },
-  ];
+  return {
+    severity: 'info',
+    title: l10n.t('The servers run different versions'),
+    shortTitle: l10n.t('Mixed versions'),
+    evidence: l10n.t('{0}.', parts.join('; ')),
+    remedy: [l10n.t('Finish the upgrade before using new features.')],
+  };
 }

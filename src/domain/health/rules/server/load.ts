@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { SERVER_LIMITS } from '../../../capacity/ensemble/limitTable';
 import { capitalize } from '../../../common/language';
 import { bytes, formatCount } from '../../../common/numbers';
-import type { RuleFinding, RuleOutcome } from '../../../findings/rule';
+import type { RuleFinding, RuleOutcome, RuleResult } from '../../../findings/rule';
 import { BUFFER_WARNING, OVERLOAD, SUSTAINED_SAMPLES } from '../../../findings/thresholds';
 import { displayName } from '../../../znodes/displayName';
 import type { ServerObservations } from '../../monitoring/observations';
@@ -71,8 +71,8 @@ export function overloaded(observations: ServerObservations): RuleOutcome[] {
         ? l10n.t('Possible causes: too many requests, or slow disks.')
         : l10n.t('Possible causes: too many requests, or too little CPU time.'),
     remedy: [
-      { text: l10n.t('Find and throttle the busiest clients and paths.') },
-      { text: SERVER_LIMITS.throughput.remedy() },
+      l10n.t('Find and throttle the busiest clients and paths.'),
+      SERVER_LIMITS.throughput.remedy(),
     ],
     servers: memberAddresses(members),
     chart: 'outstanding',
@@ -121,32 +121,28 @@ const describeReply = ({
   servers: [member.address],
 });
 
-const scanStep = () => ({ text: l10n.t('Scan the znodes to find it.') });
+const scanStep = () => l10n.t('Scan the znodes to find it.');
 
 /** Reports a large child list from the size of the replies, without a scan. */
-export function largeListReply(observations: ServerObservations): RuleOutcome[] {
+export function largeListReply(observations: ServerObservations): RuleResult {
   const reply = findLargeReply(observations, 'list');
   if (!reply) return findGaps(observations, l10n.t('Child lists'), () => undefined);
-  return [
-    {
-      ...describeReply(reply),
-      title: l10n.t('Clients read a very long child list under {0}', displayName(reply.top, 100)),
-      shortTitle: l10n.t('Large child list'),
-      remedy: [scanStep(), ...childListRemedy()],
-    },
-  ];
+  return {
+    ...describeReply(reply),
+    title: l10n.t('Clients read a very long child list under {0}', displayName(reply.top, 100)),
+    shortTitle: l10n.t('Large child list'),
+    remedy: [scanStep(), ...childListRemedy()],
+  };
 }
 
 /** Reports a large value from the size of the replies, without a scan. */
-export function largeValueReply(observations: ServerObservations): RuleOutcome[] {
+export function largeValueReply(observations: ServerObservations): RuleResult {
   const reply = findLargeReply(observations, 'value');
   if (!reply) return findGaps(observations, l10n.t('Value sizes'), () => undefined);
-  return [
-    {
-      ...describeReply(reply),
-      title: l10n.t('Clients read a very large value under {0}', displayName(reply.top, 100)),
-      shortTitle: l10n.t('Large value'),
-      remedy: [scanStep(), ...valueRemedy()],
-    },
-  ];
+  return {
+    ...describeReply(reply),
+    title: l10n.t('Clients read a very large value under {0}', displayName(reply.top, 100)),
+    shortTitle: l10n.t('Large value'),
+    remedy: [scanStep(), ...valueRemedy()],
+  };
 }

@@ -2,8 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { capitalize } from '../../../common/language';
 import { formatLongTime } from '../../../common/numbers';
 import { formatTime } from '../../../common/time';
-import type { RemedyStep } from '../../../findings/finding';
-import type { RuleFinding, RuleOutcome } from '../../../findings/rule';
+import type { RuleFinding, RuleOutcome, RuleStep } from '../../../findings/rule';
 import { PAUSE_MS } from '../../../findings/thresholds';
 import {
   type EnsembleSample,
@@ -88,12 +87,12 @@ function findSilences(samples: readonly EnsembleSample[], member: MemberSample):
 export const pauseCause = (): string =>
   l10n.t('Possible causes: garbage collection, swapping, or a stalled or throttled host.');
 
-export const pauseRemedy = (member: MemberSample): RemedyStep[] => [
+export const pauseRemedy = (member: MemberSample): RuleStep[] => [
   {
     text: l10n.t('Check the GC log of {0}. This JVM option enables it.', nameServers([member])),
     command: '-Xlog:gc*:file=gc.log:time',
   },
-  { text: l10n.t('Turn off swap, and avoid CPU throttling.') },
+  l10n.t('Turn off swap, and avoid CPU throttling.'),
 ];
 
 /** Describes a pause as a line without a period: `The leader, server 3, paused for 15 s`. */
@@ -156,24 +155,22 @@ function describeRecent(
 }
 
 /** People often look only after an incident. The server remembers its longest pause, but not when. */
-function describeEarlier(member: MemberSample): RuleFinding[] {
+function describeEarlier(member: MemberSample): RuleFinding | [] {
   const sample = sampleOf(member);
   const ms = sample?.lifetime.maxPauseMs ?? 0;
   if (ms <= PAUSE_MS) return [];
   const name = nameServers([member]);
   const expired = sample?.totals.expired ?? 0;
-  return [
-    {
-      severity: 'info',
-      title: capitalize(l10n.t('{0} paused for {1} earlier', name, durationText(ms))),
-      shortTitle: capitalize(l10n.t('{0} paused earlier', name)),
-      evidence: [
-        l10n.t('That is its longest pause since startup. Search its log for "Detected pause".'),
-        ...(expired > 0 ? [l10n.t('Sessions it has expired since startup: {0}.', expired)] : []),
-      ].join(' '),
-      cause: pauseCause(),
-      remedy: pauseRemedy(member),
-      servers: [member.address],
-    },
-  ];
+  return {
+    severity: 'info',
+    title: capitalize(l10n.t('{0} paused for {1} earlier', name, durationText(ms))),
+    shortTitle: capitalize(l10n.t('{0} paused earlier', name)),
+    evidence: [
+      l10n.t('That is its longest pause since startup. Search its log for "Detected pause".'),
+      ...(expired > 0 ? [l10n.t('Sessions it has expired since startup: {0}.', expired)] : []),
+    ].join(' '),
+    cause: pauseCause(),
+    remedy: pauseRemedy(member),
+    servers: [member.address],
+  };
 }

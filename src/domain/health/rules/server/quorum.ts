@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { capitalize } from '../../../common/language';
 import { formatTime } from '../../../common/time';
-import type { RemedyStep } from '../../../findings/finding';
-import type { RuleGap, RuleOutcome } from '../../../findings/rule';
+import type { RuleGap, RuleOutcome, RuleResult, RuleStep } from '../../../findings/rule';
 import { CLAIM_MS, ELECTION_MS, FLAPPING_LOSSES } from '../../../findings/thresholds';
 import { displayName } from '../../../znodes/displayName';
 import { isVoting, modelEnsemble, type EnsembleModel } from '../../monitoring/ensembleModel';
@@ -13,13 +12,11 @@ import {
   type MemberSample,
   memberAt,
   roleOf,
+  isSilent,
 } from '../../monitoring/ensembleSample';
-import { lastElection } from '../../monitoring/history';
 import type { ServerObservations } from '../../monitoring/observations';
 import { memberAddresses, listAddresses, nameServers } from '../../monitoring/serverNames';
-import { recentSamples, spanOf, trailingSamples } from './history';
-
-const isSilent = ({ kind }: MemberSample): boolean => kind === 'unreachable' || kind === 'notAsked';
+import { lastElection, recentSamples, spanOf, trailingSamples } from './history';
 
 /** A server that hangs up is full, or between two roles. One that exchanges certificates runs too. */
 export const isRunning = (member: MemberSample): boolean =>
@@ -48,7 +45,7 @@ export function isElecting(samples: readonly EnsembleSample[]): boolean {
 }
 
 /** Reports that the ensemble has no leader, and so accepts no writes. */
-export function quorumLost(observations: ServerObservations): RuleOutcome[] {
+export function quorumLost(observations: ServerObservations): RuleResult {
   const samples = recentSamples(observations);
   const sample = samples.at(-1);
   const gap = silenceGap(sample);
@@ -61,24 +58,22 @@ export function quorumLost(observations: ServerObservations): RuleOutcome[] {
   const down = voters.filter((member) => member.kind === 'unreachable' && !isRunning(member));
   const running = voters.filter(isRunning).length;
   const isEnough = running >= (quorum.needed ?? quorum.voters);
-  const readLogs: RemedyStep = {
+  const readLogs: RuleStep = {
     text: l10n.t("Read the running servers' logs."),
     asksForLog: true,
   };
-  return [
-    {
-      severity: 'error',
-      title: isEnough
-        ? l10n.t('No quorum: the running servers have no leader')
-        : l10n.t('No quorum: only {0} of {1} voters running', running, quorum.voters),
-      shortTitle: l10n.t('No quorum'),
-      evidence: [...down.map(describeAbsence), describeNeed(quorum)].join(' '),
-      cause: isEnough ? guessWhyLeaderless(sample) : undefined,
-      remedy: [...startSteps(down), readLogs],
-      servers: memberAddresses(down),
-      chart: 'elections',
-    },
-  ];
+  return {
+    severity: 'error',
+    title: isEnough
+      ? l10n.t('No quorum: the running servers have no leader')
+      : l10n.t('No quorum: only {0} of {1} voters running', running, quorum.voters),
+    shortTitle: l10n.t('No quorum'),
+    evidence: [...down.map(describeAbsence), describeNeed(quorum)].join(' '),
+    cause: isEnough ? guessWhyLeaderless(sample) : undefined,
+    remedy: [...startSteps(down), readLogs],
+    servers: memberAddresses(down),
+    chart: 'elections',
+  };
 }
 
 const guessWhyLeaderless = (sample: EnsembleSample): string =>
@@ -120,10 +115,10 @@ export function describeAbsence(member: MemberSample): string {
   }
 }
 
-export const startSteps = (down: readonly MemberSample[]): RemedyStep[] =>
+export const startSteps = (down: readonly MemberSample[]): RuleStep[] =>
   down.length === 0
     ? []
-    : [{ text: l10n.t('Start {0}, or check the host and the network.', nameServers(down)) }];
+    : [l10n.t('Start {0}, or check the host and the network.', nameServers(down))];
 
 /** Describes what must happen before writes can resume. */
 function describeNeed({ groups, needed }: EnsembleModel): string {
@@ -142,7 +137,7 @@ function describeNeed({ groups, needed }: EnsembleModel): string {
 }
 
 /** Reports the latest election. */
-export function leaderElected(observations: ServerObservations): RuleOutcome[] {
+export function leaderElected(observations: ServerObservations): RuleResult {
   const samples = recentSamples(observations);
   const sample = samples.at(-1);
   const gap = silenceGap(sample);
@@ -151,16 +146,14 @@ export function leaderElected(observations: ServerObservations): RuleOutcome[] {
   const leader = election && memberAt(sample, election.leader);
   if (!leader || roleOf(leader) !== 'leader') return [];
   const [name, time] = [nameServers([leader]), formatTime(election.at, sample.at)];
-  return [
-    {
-      severity: 'info',
-      title: capitalize(l10n.t('{0} was elected leader at {1}', name, time)),
-      shortTitle: l10n.t('New leader at {0}', time),
-      evidence: l10n.t('The election disconnected every client.'),
-      remedy: [{ text: l10n.t("If this was unplanned, read the previous leader's log.") }],
-      servers: [leader.address],
-      chart: 'elections',
-      at: election.at,
-    },
-  ];
+  return {
+    severity: 'info',
+    title: capitalize(l10n.t('{0} was elected leader at {1}', name, time)),
+    shortTitle: l10n.t('New leader at {0}', time),
+    evidence: l10n.t('The election disconnected every client.'),
+    remedy: [l10n.t("If this was unplanned, read the previous leader's log.")],
+    servers: [leader.address],
+    chart: 'elections',
+    at: election.at,
+  };
 }

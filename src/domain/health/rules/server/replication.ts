@@ -49,7 +49,7 @@ function judgeSync(
   member: MemberSample,
   leader: Answered,
   observations: ServerObservations,
-): RuleFinding[] {
+): RuleFinding | [] {
   const reported = (key: string) => numericSetting(observations.details.get(leader.address), key);
   const setting = (key: keyof typeof USUAL): number => reported(key) ?? USUAL[key];
   const limitMs = setting('initLimit') * setting('tickTime');
@@ -62,32 +62,30 @@ function judgeSync(
   const attempts = sumOf(stepsOf(out, leader.address, syncsOf), ({ increase }) => increase);
   const name = nameServers([member]);
   if (spanOf(out) < FAILED_SYNCS * limitMs || attempts < FAILED_SYNCS) return [];
-  return [
-    {
-      severity: 'error',
-      title: capitalize(l10n.t('{0} keeps failing to synchronize with the leader', name)),
-      evidence: l10n.t(
-        'It has not served for {0}, while the leader started {1} synchronizations.',
-        durationText(spanOf(out)),
-        attempts,
-      ),
-      cause: l10n.t(
-        'Possible causes: syncing takes longer than initLimit × tickTime ({0}), or its disk is full or damaged.',
-        durationText(limitMs),
-      ),
-      remedy: [
-        { text: l10n.t('Check the disk and network of {0}.', name) },
-        {
-          text: l10n.t(
-            'Otherwise raise initLimit in zoo.cfg. Restart one server at a time, and only while all others are in the quorum.',
-          ),
-          // An unknown limit may already be higher.
-          command: reported('initLimit') ? `initLimit=${4 * setting('initLimit')}` : undefined,
-        },
-      ],
-      servers: [member.address],
-    },
-  ];
+  return {
+    severity: 'error',
+    title: capitalize(l10n.t('{0} keeps failing to synchronize with the leader', name)),
+    evidence: l10n.t(
+      'It has not served for {0}, while the leader started {1} synchronizations.',
+      durationText(spanOf(out)),
+      attempts,
+    ),
+    cause: l10n.t(
+      'Possible causes: syncing takes longer than initLimit × tickTime ({0}), or its disk is full or damaged.',
+      durationText(limitMs),
+    ),
+    remedy: [
+      l10n.t('Check the disk and network of {0}.', name),
+      {
+        text: l10n.t(
+          'Otherwise raise initLimit in zoo.cfg. Restart one server at a time, and only while all others are in the quorum.',
+        ),
+        // An unknown limit may already be higher.
+        command: reported('initLimit') ? `initLimit=${4 * setting('initLimit')}` : undefined,
+      },
+    ],
+    servers: [member.address],
+  };
 }
 
 const mismatchesOf = ({ totals }: ServerSample): number | undefined => totals.digestMismatches;
@@ -136,11 +134,9 @@ export function digestMismatch(observations: ServerObservations): RuleOutcome[] 
               )
             : undefined,
           remedy: [
-            {
-              text: l10n.t(
-                'Keep a copy of dataDir and dataLogDir, then check that your latest writes are there.',
-              ),
-            },
+            l10n.t(
+              'Keep a copy of dataDir and dataLogDir, then check that your latest writes are there.',
+            ),
           ],
           servers: memberAddresses(members),
         }
@@ -203,11 +199,9 @@ export function zxidRollover(observations: ServerObservations): RuleOutcome[] {
       short(rate),
     ),
     remedy: [
-      {
-        text: l10n.t(
-          'To choose the time, restart the leader at a quiet hour, while all others are in the quorum.',
-        ),
-      },
+      l10n.t(
+        'To choose the time, restart the leader at a quiet hour, while all others are in the quorum.',
+      ),
     ],
     servers: leader && [leader.address],
     chart: 'writes',

@@ -7,11 +7,10 @@ import type { RuleFinding, RuleOutcome } from '../../../findings/rule';
 import { MASS_EXPIRY } from '../../../findings/thresholds';
 import { displayName } from '../../../znodes/displayName';
 import { formatSessionId, splitZxid } from '../../../znodes/format';
-import type { ClientSession } from '../../monitoring/clientSession';
 import { clientHost } from '../../monitoring/clientSurvey';
 import type { MemberSample } from '../../monitoring/ensembleSample';
 import { latestEpoch } from '../../monitoring/ensembleWindow';
-import type { ServerObservations } from '../../monitoring/observations';
+import type { ClientSession, ServerObservations } from '../../monitoring/observations';
 import type { ServerSample } from '../../monitoring/sample';
 import { nameServers } from '../../monitoring/serverNames';
 import { counterObstacle, findGaps, numericSetting } from './gaps';
@@ -80,11 +79,7 @@ function describeShortTimeout(
       'Sessions on {0} expire after that much silence, whatever timeout clients request.',
       nameServers(members),
     ),
-    remedy: [
-      {
-        text: l10n.t('Raise it in zoo.cfg. It is in milliseconds, and defaults to 20 × tickTime.'),
-      },
-    ],
+    remedy: [l10n.t('Raise it in zoo.cfg. It is in milliseconds, and defaults to 20 × tickTime.')],
     servers: members.map(({ address }) => address),
   };
 }
@@ -177,7 +172,7 @@ function describeBurst(burst: Burst, observations: ServerObservations): RuleFind
       cause: `${l10n.t('{0}.', describePause(pause))} ${pauseCause()}`,
       remedy: [
         ...pauseRemedy(pause.member),
-        { text: l10n.t('Give clients a session timeout longer than such pauses.') },
+        l10n.t('Give clients a session timeout longer than such pauses.'),
       ],
       servers: [pause.member.address],
     };
@@ -192,7 +187,7 @@ function describeBurst(burst: Burst, observations: ServerObservations): RuleFind
     cause: l10n.t(
       'Possible causes: clients were killed or paused, the network failed, or the session timeout is too short.',
     ),
-    remedy: [{ text: l10n.t("Check the clients' logs and GC pauses at that time.") }],
+    remedy: [l10n.t("Check the clients' logs and GC pauses at that time.")],
   };
 }
 

@@ -1,11 +1,19 @@
 import * as l10n from '@vscode/l10n';
-import { bytes, formatCount, wholePercent } from '../../../common/numbers';
-import type { RemedyStep, Severity } from '../../../findings/finding';
-import type { RuleFinding } from '../../../findings/rule';
-import { BUFFER_NOTICE, BUFFER_WARNING } from '../../../findings/thresholds';
+import { bytes, formatCount, wholePercent, formatLongTime } from '../../../common/numbers';
+import type { Severity } from '../../../findings/finding';
+import type { RuleFinding, RuleStep } from '../../../findings/rule';
+import {
+  BUFFER_NOTICE,
+  BUFFER_WARNING,
+  SEQUENCE_ERROR,
+  SEQUENCE_WARNING,
+  STALE_SEQUENTIAL,
+} from '../../../findings/thresholds';
+import { displayName } from '../../../znodes/displayName';
 import { formatSessionId } from '../../../znodes/format';
 import { DEFAULT_MAX_BUFFER } from '../../../znodes/maxBuffer';
-import { groupBySeverity, displayPath } from './grouping';
+import type { ZPath } from '../../../znodes/path';
+import { LOSSY_REMEDIES } from '../lossyRemedies';
 import type { Sized, TreeSurvey } from './survey';
 
 /** The evidence about `jute.maxbuffer`, which servers don't report. */
@@ -46,21 +54,16 @@ const gradeAgainst =
   };
 
 /** It names no value: the current one may be higher, and a lower one can keep servers from starting. */
-const raiseLimit = (): RemedyStep => ({
-  text: l10n.t('Or raise jute.maxbuffer above its current value on all servers and Java clients.'),
-});
+const raiseLimit = (): RuleStep =>
+  l10n.t('Or raise jute.maxbuffer above its current value on all servers and Java clients.');
 
-export const childListRemedy = (): RemedyStep[] => [
-  {
-    text: l10n.t(
-      'Have the application spread the children over several parents, or delete unneeded ones.',
-    ),
-  },
+export const childListRemedy = (): RuleStep[] => [
+  l10n.t('Have the application spread the children over several parents, or delete unneeded ones.'),
   raiseLimit(),
 ];
 
-export const valueRemedy = (): RemedyStep[] => [
-  { text: l10n.t('Compress or split the value, or store it outside ZooKeeper.') },
+export const valueRemedy = (): RuleStep[] => [
+  l10n.t('Compress or split the value, or store it outside ZooKeeper.'),
   raiseLimit(),
 ];
 
@@ -114,12 +117,82 @@ export function largeSession(tree: Sizes): RuleFinding[] {
       describeShare(session.bytes, limit),
     ),
     remedy: [
-      {
-        text: l10n.t(
-          'Before stopping this client, have it delete its ephemeral znodes. Then spread them over several sessions.',
-        ),
-      },
+      l10n.t(
+        'Before stopping this client, have it delete its ephemeral znodes. Then spread them over several sessions.',
+      ),
       raiseLimit(),
     ],
   }));
+}
+
+/** The counter is a Java `int`, and the server stops incrementing it here. */
+const LAST_SEQUENCE = 2 ** 31 - 1;
+
+/** Reports parents that are running out of sequence numbers. */
+export function sequenceOverflow({ counters }: TreeSurvey): RuleFinding[] {
+  const grade = (counter: TreeSurvey['counters'][number]): Severity | undefined => {
+    const used = counter.created / LAST_SEQUENCE;
+    if (used < SEQUENCE_WARNING) return undefined;
+    if (counter.hasOnlyPlainChildren) return 'info';
+    return used >= SEQUENCE_ERROR ? 'error' : 'warning';
+  };
+  return groupBySeverity(counters, grade, (counter) => ({
+    title: l10n.t(
+      '{0} has used {1} of its sequence numbers',
+      displayPath(counter),
+      wholePercent(counter.created / LAST_SEQUENCE),
+    ),
+    shortTitle: l10n.t('Sequence numbers run out'),
+    evidence: l10n.t(
+      'Sequence numbers left: {0}. Each new child uses one. After the last, locks and queues fail with NodeExists.',
+      formatCount(LAST_SEQUENCE - counter.created),
+    ),
+    remedy: LOSSY_REMEDIES.lastSequence(),
+  }));
+}
+
+/** Reports sequential children that pile up. */
+export function staleSequential({ queues, now }: TreeSurvey & { now: number }): RuleFinding[] {
+  return groupBySeverity(
+    queues,
+    ({ oldestAt }) => (now - oldestAt > STALE_SEQUENTIAL.ageMs ? 'info' : undefined),
+    (queue) => ({
+      title: l10n.t('Sequential children pile up under {0}', displayPath(queue)),
+      shortTitle: l10n.t('Old sequential znodes'),
+      evidence: l10n.t(
+        'It has {0} sequential children, and the oldest is {1} old.',
+        formatCount(queue.children),
+        formatLongTime((now - queue.oldestAt) / 1000, 2),
+      ),
+      remedy: [l10n.t('Check that a consumer or a cleanup job removes them.')],
+    }),
+  );
+}
+
+interface Located {
+  readonly path: ZPath;
+}
+
+const displayPath = ({ path }: Located): string => displayName(path, 100);
+
+/**
+ * Makes one finding per severity, which describes the first entry and lists the paths of all.
+ * @param entries worst first
+ */
+function groupBySeverity<T extends Located>(
+  entries: readonly T[],
+  grade: (entry: T) => Severity | undefined,
+  describe: (worst: T, severity: Severity) => Omit<RuleFinding, 'severity'>,
+): RuleFinding[] {
+  return (['error', 'warning', 'info'] as const).flatMap((severity) => {
+    const group = entries.filter((entry) => grade(entry) === severity);
+    const [worst] = group;
+    if (!worst) return [];
+    const finding = describe(worst, severity);
+    const title =
+      group.length > 1
+        ? l10n.t('{0} (and {1} more)', finding.title, group.length - 1)
+        : finding.title;
+    return [{ ...finding, title, severity, paths: group.map(({ path }) => path) }];
+  });
 }

@@ -118,46 +118,47 @@ describe('markersBetween', () => {
     return events.flatMap((event) => {
       const before = ensemble.readings.at(-1);
       const found = markersBetween(before, ensemble.step(event));
-      return found.map((marker) => ({ ...marker, at: 0 }));
+      return found.map(({ text }) => text);
     });
   };
-  const zk = (i: number): string => `zk${i}.example.com:2181`;
+  const lost = (id: number): string => `server ${id} is not responding`;
+  const back = (id: number): string => `server ${id} is responding again`;
 
   test('returns no markers if nothing changed', () => {
     expect(happened({}, {})).toEqual([]);
   });
 
   test('detects a leader change, a server outage and recovery, and a counter reset', () => {
-    expect(happened({ leader: 1 })).toEqual([{ at: 0, kind: 'leader', from: zk(1), to: zk(2) }]);
-    expect(happened({ lost: [2] }, {})).toEqual([
-      { at: 0, kind: 'lost', server: zk(3) },
-      { at: 0, kind: 'back', server: zk(3) },
-    ]);
-    expect(happened({ reset: 1 })).toEqual([{ at: 0, kind: 'reset', server: zk(2) }]);
+    expect(happened({ leader: 1 })).toEqual(['server 2 replaced server 1 as leader']);
+    expect(happened({ lost: [2] }, {})).toEqual([lost(3), back(3)]);
+    expect(happened({ reset: 1 })).toEqual(['the counters of server 2 were reset']);
   });
 
   test('does not report an election when a paused leader responds again', () => {
-    expect(happened({ lost: [0] }, {}).map(({ kind }) => kind)).toEqual(['lost', 'back']);
+    expect(happened({ lost: [0] }, {})).toEqual([lost(1), back(1)]);
   });
 
   test('distinguishes a server without a quorum from an unreachable server', () => {
     expect(happened({ idle: [0], lost: [1, 2] }, { idle: [0, 1], lost: [2] }, {})).toEqual([
-      { at: 0, kind: 'quorumLost' },
-      { at: 0, kind: 'notServing', server: zk(1) },
-      { at: 0, kind: 'lost', server: zk(2) },
-      { at: 0, kind: 'lost', server: zk(3) },
-      { at: 0, kind: 'notServing', server: zk(2) },
-      { at: 0, kind: 'quorumBack' },
-      { at: 0, kind: 'leader', from: undefined, to: zk(1) },
-      { at: 0, kind: 'serves', server: zk(1) },
-      { at: 0, kind: 'serves', server: zk(2) },
-      { at: 0, kind: 'back', server: zk(3) },
+      'quorum lost: writes are not possible',
+      'server 1 is running, but not serving',
+      lost(2),
+      lost(3),
+      'server 2 is running, but not serving',
+      'quorum restored',
+      'server 1 is the leader',
+      'server 1 is serving again',
+      'server 2 is serving again',
+      back(3),
     ]);
   });
 
   test('does not report a lost quorum if no server responds', () => {
-    const kinds = happened({ lost: [0, 1, 2] }, {}).map(({ kind }) => kind);
-    expect(kinds).toEqual(['lost', 'lost', 'lost', 'leader', 'back', 'back', 'back']);
+    expect(happened({ lost: [0, 1, 2] }, {})).toEqual([
+      ...[1, 2, 3].map(lost),
+      'server 1 is the leader',
+      ...[1, 2, 3].map(back),
+    ]);
   });
 
   test('does not report a lost quorum for a standalone server', () => {
@@ -166,7 +167,9 @@ describe('markersBetween', () => {
       window: undefined,
     });
     const gone = { sample: ensembleAt(2, unreachable('s1')), window: undefined };
-    expect(markersBetween(alone(1), gone).map(({ kind }) => kind)).toEqual(['lost']);
+    expect(markersBetween(alone(1), gone).map(({ text }) => text)).toEqual([
+      expect.stringContaining('not responding'),
+    ]);
   });
 
   test('returns no markers when the configuration becomes available or unavailable', () => {
@@ -188,14 +191,18 @@ describe('markersBetween', () => {
           sample: { at },
         }),
       );
-    const kinds = (first: EnsembleSample, second: EnsembleSample): string[] => {
+    const texts = (first: EnsembleSample, second: EnsembleSample): string[] => {
       const window = ensembleWindow(first, second);
       const before = { sample: first, window: undefined };
-      return markersBetween(before, { sample: second, window }).map(({ kind }) => kind);
+      return markersBetween(before, { sample: second, window }).map(({ text }) => text);
     };
     const before = sample(1000, 'leader', 900);
-    expect(kinds(before, sample(2000, 'follower', 100))).toEqual(['leader']);
-    expect(kinds(before, sample(2000, 'leader', 100))).toEqual(['restarted', 'restarted']);
+    expect(texts(before, sample(2000, 'follower', 100))).toEqual([
+      expect.stringContaining('replaced'),
+    ]);
+    expect(texts(before, sample(2000, 'leader', 100))).toEqual(
+      Array(2).fill(expect.stringContaining('was restarted')),
+    );
   });
 
   test('returns no markers for the first reading', () => {

@@ -12,8 +12,10 @@ import {
 } from '../../../../../src/domain/health/limits/limitText';
 import { findPeakLoad } from '../../../../../src/domain/health/limits/peakLoad';
 import type { Usage, UsageHistory } from '../../../../../src/domain/health/limits/usage';
-import type { ClientSession } from '../../../../../src/domain/health/monitoring/clientSession';
-import type { ServerDetails } from '../../../../../src/domain/health/monitoring/observations';
+import type {
+  ClientSession,
+  ServerDetails,
+} from '../../../../../src/domain/health/monitoring/observations';
 import type { ZPath } from '../../../../../src/domain/znodes/path';
 import { toLimitsView } from '../../../../../src/ui/health/limitsSection';
 import { unreachable, type Values } from '../monitoring/samples';

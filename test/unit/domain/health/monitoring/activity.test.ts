@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { isProblems } from '../../../../../src/domain/common/problem';
 import { measureActivity } from '../../../../../src/domain/health/monitoring/activity';
 import { answered, ensembleAt, unreachable, type Values } from './samples';
 
@@ -30,13 +29,13 @@ describe('measureActivity', () => {
   };
 
   it('sums rates across servers and weights means by event count', () => {
-    expect(measureActivity(at(1), at(31), () => 2)).toEqual({
+    expect(measureActivity(at(1), at(31))).toEqual({
       seconds: 30,
       writes: 20,
       writeCount: 600,
       silent: 0,
-      reads: 196,
-      pings: 4,
+      reads: 200,
+      pings: 0,
       writeMs: 3,
       fsyncMs: 2,
       sessions: undefined,
@@ -61,7 +60,7 @@ describe('measureActivity', () => {
     expect(measureActivity(sessions(1), sessions(31))).toMatchObject({ sessions: 2010 });
   });
 
-  it('does not mistake a role change for a restart', () => {
+  it('returns nothing across a role change', () => {
     const sample = { at: 31_000, zxidAt: 31_000, zxid: (1n << 32n) | 620n };
     // The leader was killed, and the new leader's uptime restarts at the election.
     const lone = answered('s2', 'leader', {
@@ -69,22 +68,20 @@ describe('measureActivity', () => {
       sample,
     });
     const seen = measureActivity(at(1), ensembleAt(31_000, unreachable('s1'), lone));
-    expect(isProblems(seen) && seen.map(({ code }) => code)).toEqual(['leader']);
+    expect(seen).toBeUndefined();
   });
 
   it.each([
-    ['a new epoch', at(31, 2n), 'leader'],
+    ['a new epoch', at(31, 2n)],
     [
       'a restart',
       ensembleAt(
         31_000,
         answered('s1', 'leader', { values: { uptime: 5 }, sample: { at: 31_000 } }),
       ),
-      'reset',
     ],
-    ['no time', at(1), 'noZxid'],
-  ])('returns a problem after %s', (_, after, code) => {
-    const seen = measureActivity(at(1), after);
-    expect(isProblems(seen) && seen[0]?.code).toBe(code);
+    ['no time', at(1)],
+  ])('returns nothing after %s', (_, after) => {
+    expect(measureActivity(at(1), after)).toBeUndefined();
   });
 });

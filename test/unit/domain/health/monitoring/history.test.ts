@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { lastElection } from '../../../../../src/domain/health/monitoring/history';
+import { lastElection } from '../../../../../src/domain/health/rules/server/history';
 import { answered, ensembleAt, unreachable } from './samples';
 
 const zxid = (epoch: bigint, count = 0n): bigint => (epoch << 32n) | count;

@@ -186,7 +186,8 @@ it.each([
 ])(
   'grades %i znodes under a soft quota of %s and a hard one of %s',
   (used, soft, hard, severity) => {
-    expect(judgeQuota({ path: ROOT, unit: 'count', used, soft, hard })[0]?.severity).toBe(severity);
+    const [finding] = [judgeQuota({ path: ROOT, unit: 'count', used, soft, hard })].flat();
+    expect(finding?.severity).toBe(severity);
   },
 );
 

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { RemedyStep } from '../../../../../src/domain/findings/finding';
+import { toSteps } from '../../../../../src/domain/findings/rule';
 import { remedyOf } from '../../../../../src/domain/health/logs/logMessage';
 import { LOG_MESSAGES } from '../../../../../src/domain/health/logs/messageTable';
 import { LOSSY_REMEDIES } from '../../../../../src/domain/health/rules/lossyRemedies';
@@ -12,7 +13,7 @@ const LOSSY =
   /version-2 folders (aside|away)|move its [\w ]+ away|zkCleanup|trust\.empty|purgeInterval=|restore a backup|delete and re-create|rm -r/i;
 
 const REMEDIES: { name: string; steps: readonly RemedyStep[] }[] = [
-  ...Object.entries(LOSSY_REMEDIES).map(([name, steps]) => ({ name, steps: steps() })),
+  ...Object.entries(LOSSY_REMEDIES).map(([name, steps]) => ({ name, steps: toSteps(steps()) })),
   ...LOG_MESSAGES.map((message) => ({ name: message.rule, steps: remedyOf(message) })),
 ];
 

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { ClientSession } from '../../../../../src/domain/health/monitoring/clientSession';
-import type { ServerDetails } from '../../../../../src/domain/health/monitoring/observations';
+import type {
+  ClientSession,
+  ServerDetails,
+} from '../../../../../src/domain/health/monitoring/observations';
 import { checkPlan } from '../../../../../src/domain/health/rules/planRules';
 import { alarmsOf } from '../../../../tools/recordedIncidents';
 import { factsOf, sample as samplePlan } from '../../capacity/plan/planSupport';

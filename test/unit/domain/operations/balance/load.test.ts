@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { computeClientRates } from '../../../../../src/domain/health/monitoring/clientRates';
-import type { ClientSession } from '../../../../../src/domain/health/monitoring/clientSession';
+import type { ClientSession } from '../../../../../src/domain/health/monitoring/observations';
 import {
   clientsUnbalanced,
   noisyClient,

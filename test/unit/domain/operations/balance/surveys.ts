@@ -1,9 +1,9 @@
-import type { ClientSession } from '../../../../../src/domain/health/monitoring/clientSession';
 import {
   type ClientList,
   toSurvey,
 } from '../../../../../src/domain/health/monitoring/clientSurvey';
 import type { EnsembleSample } from '../../../../../src/domain/health/monitoring/ensembleSample';
+import type { ClientSession } from '../../../../../src/domain/health/monitoring/observations';
 import { answered, type Values } from '../../health/monitoring/samples';
 
 /** Creates a session on the server `s1`, `s2` and so on. */

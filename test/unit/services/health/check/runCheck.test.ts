@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { Emitter } from '../../../../../src/base/event';
+import type { Reading } from '../../../../../src/domain/health/monitoring/ensembleWindow';
 import { runCheck } from '../../../../../src/services/health/check/runCheck';
-import type { EnsembleSampler, Reading } from '../../../../../src/services/health/monitor/sampler';
+import type { EnsembleSampler } from '../../../../../src/services/health/monitor/sampler';
 import { electing } from '../../../domain/health/monitoring/samples';
 import { observeThree, type Script } from '../../../domain/health/rules/observations';
 

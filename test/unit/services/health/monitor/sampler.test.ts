@@ -2,10 +2,10 @@ import { type AddressInfo, createServer } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Emitter } from '../../../../../src/base/event';
 import { silentLogger } from '../../../../../src/base/logger';
+import type { Reading } from '../../../../../src/domain/health/monitoring/ensembleWindow';
 import {
   createMonotonicClock,
   EnsembleSampler,
-  type Reading,
 } from '../../../../../src/services/health/monitor/sampler';
 import { EnsembleSamplers } from '../../../../../src/services/health/monitor/samplers';
 import type { ConnectionState } from '../../../../../src/zk/api/client';

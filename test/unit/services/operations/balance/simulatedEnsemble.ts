@@ -1,5 +1,5 @@
-import type { ClientSession } from '../../../../../src/domain/health/monitoring/clientSession';
 import type { EnsembleSample } from '../../../../../src/domain/health/monitoring/ensembleSample';
+import type { ClientSession } from '../../../../../src/domain/health/monitoring/observations';
 import type { Closer, Reader } from '../../../../../src/services/operations/balance/rebalance';
 import {
   client,

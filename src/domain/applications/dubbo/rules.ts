@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import type { RemedyStep } from '../../findings/finding';
-import type { RuleOutcome } from '../../findings/rule';
+import type { RuleOutcome, RuleFinding, RuleStep } from '../../findings/rule';
 import { displayName } from '../../znodes/displayName';
 import { parentPath, ROOT, type ZPath } from '../../znodes/path';
 import { distinct, listGroups } from '../common/groups';
-import { reportStopped } from '../common/stopped';
+import { exportZnodes, withLastResort } from '../common/lastResort';
+import { reportStopped } from '../common/sharedRules';
 import { listItems, listNames, nameFirst, sentences } from '../common/text';
 import { type Registration, type Service, splitList } from './read';
 import {
@@ -19,14 +19,14 @@ import {
 /** Why a consumer has no provider. Misses with the same explanation share a finding. */
 interface Explanation {
   readonly cause: string;
-  readonly remedy: readonly RemedyStep[];
+  readonly remedy: readonly RuleStep[];
   readonly rulePaths?: readonly ZPath[];
   /** `unsure` if the consumer may be served after all, and `unknown` if we can't see enough. */
   readonly doubt?: 'unsure' | 'unknown' | undefined;
 }
 
 /** Names a provider or consumer: `orders (10.0.1.11:20880)`. */
-export function nameParty(url: ServiceUrl): string {
+function nameParty(url: ServiceUrl): string {
   const application = parameterOf(url, 'application');
   return displayName(
     application === undefined ? addressOf(url) : `${application} (${addressOf(url)})`,
@@ -38,9 +38,8 @@ const describeParameters = (url: ServiceUrl, names: readonly string[]): string =
     .map((name) => `${name}=${displayName(offerOf(url, name) ?? l10n.t('(none)'), 80)}`)
     .join(' ');
 
-const startProvider = (): RemedyStep => ({
-  text: l10n.t('Start the provider. If it is running, check its registry address and group.'),
-});
+const startProvider = (): RuleStep =>
+  l10n.t('Start the provider. If it is running, check its registry address and group.');
 
 /** Reports registered consumers that match no enabled provider, with the nearest miss. */
 export function noProvider(services: readonly Service[]): RuleOutcome[] {
@@ -103,11 +102,7 @@ function explain(service: Service, consumer: Registration): Explanation | undefi
     return {
       cause: l10n.t('Every matching provider is disabled: {0}.', listItems(matching, nameParty)),
       remedy: [
-        {
-          text: l10n.t(
-            'Enable the provider in Dubbo Admin or its configuration, or start another.',
-          ),
-        },
+        l10n.t('Enable the provider in Dubbo Admin or its configuration, or start another.'),
       ],
       rulePaths: matching.flatMap(rulesFor).map(({ path }) => path),
     };
@@ -156,7 +151,7 @@ function explain(service: Service, consumer: Registration): Explanation | undefi
         '{0} has instances in /services, but not in this registry group.',
         listNames(elsewhere),
       ),
-      remedy: [{ text: l10n.t('Give the provider and the consumer the same registry group.') }],
+      remedy: [l10n.t('Give the provider and the consumer the same registry group.')],
       doubt: isDubbo3 ? 'unsure' : undefined,
     };
   }
@@ -189,10 +184,85 @@ function explainMismatch(providers: readonly Registration[], consumer: Registrat
         5,
       ),
     ),
-    remedy: [
-      {
-        text: l10n.t("Make the consumer's reference match, or start a provider that matches it."),
-      },
-    ],
+    remedy: [l10n.t("Make the consumer's reference match, or start a provider that matches it.")],
   };
+}
+
+/** Loopback, link-local, and Docker's default bridge. */
+const LOCAL_RANGES = [
+  /^(?:127\.\d+\.\d+\.\d+|localhost|::1|(?:0:){7}1)$/,
+  /^169\.254\.\d+\.\d+$/,
+  /^172\.17\.\d+\.\d+$/,
+];
+
+/** Reports providers with a machine-local address and a consumer elsewhere, grouped by process. */
+export function providerUnreachableAddress(services: readonly Service[]): RuleFinding[] {
+  const found = services.flatMap(({ name, providers, consumers }) =>
+    LOCAL_RANGES.flatMap((range) => {
+      const outside = consumers.filter(({ host }) => !range.test(host));
+      const local = outside.length > 0 ? providers.filter(({ host }) => range.test(host)) : [];
+      return local.map((provider) => ({ name, provider, outside }));
+    }),
+  );
+  return listGroups(found, ({ provider }) => nameParty(provider)).map((group) => {
+    const [{ provider }] = group;
+    const consumers = distinct(group.map(({ outside }) => outside)).flat();
+    return {
+      severity: 'warning',
+      title: l10n.t('Dubbo provider {0} has a local address', nameParty(provider)),
+      shortTitle: l10n.t('Dubbo provider unreachable'),
+      evidence: l10n.t(
+        '{0} is reachable only from its own machine, but {1} has consumers elsewhere: {2}.',
+        displayName(provider.host),
+        listNames(group.map(({ name }) => name)),
+        listItems(distinct(consumers.map(nameParty)), String),
+      ),
+      cause: l10n.t('The provider registered a loopback, link-local or Docker bridge address.'),
+      remedy: [
+        {
+          text: l10n.t(
+            'Set this environment variable to an address that consumers can reach, and restart the provider.',
+          ),
+          command: 'DUBBO_IP_TO_REGISTRY=HOST_ADDRESS',
+        },
+      ],
+      paths: group.map((item) => item.provider.path),
+    };
+  });
+}
+
+/** Reports providers whose znodes outlive them, grouped by address. */
+export function providerPersistent(services: readonly Service[]): RuleFinding[] {
+  const found = services.flatMap(({ name, persistent, consumers }) =>
+    persistent.map((provider) => ({ name, provider, isCalled: consumers.length > 0 })),
+  );
+  return listGroups(found, ({ provider }) => addressOf(provider)).map((group) => ({
+    severity: group.some(({ isCalled }) => isCalled) ? 'warning' : 'info',
+    title: l10n.t('Dubbo provider {0} is registered permanently', nameParty(group[0].provider)),
+    shortTitle: l10n.t('Dubbo provider may be stale'),
+    evidence: l10n.t(
+      'Its znodes are not ephemeral, so consumers keep calling it after it stops: {0}.',
+      listNames(group.map(({ name }) => name)),
+    ),
+    cause: l10n.t('It registered with dynamic=false, the default in Dubbo 2.7.1.'),
+    remedy: withLastResort(
+      [
+        {
+          text: l10n.t('Register with ephemeral znodes, and restart the provider.'),
+          command: 'dubbo.provider.dynamic=true',
+        },
+      ],
+      {
+        confirm: l10n.t("Confirm that nothing listens on the provider's address."),
+        copy: exportZnodes(),
+        steps: [
+          {
+            text: l10n.t('Delete the znodes of departed providers.'),
+            loss: l10n.t('A running provider gets no calls until it restarts.'),
+          },
+        ],
+      },
+    ),
+    paths: group.map(({ provider }) => provider.path),
+  }));
 }

@@ -1,23 +1,85 @@
 import * as l10n from '@vscode/l10n';
-import { formatCount } from '../../common/numbers';
-import { invalid, type Result } from '../../common/problem';
-import { decodeLeniently } from '../../common/textCoding';
-import { type RuleFinding, type RuleOutcome, runRules } from '../../findings/rule';
-import { toAddress } from '../../znodes/connection/address';
-import { baseName, type ZPath } from '../../znodes/path';
-import type { ProtobufFields } from '../../znodes/values/protobuf';
-import type { Application, ProtobufMessage, Root } from '../application';
-import { type ApplicationTree, below, malformed } from '../common/applicationTree';
-import { forEach } from '../common/groups';
-import type {
-  ChildInput,
-  MemberDraft,
-  MemberFormat,
-  MembershipInput,
-} from '../common/memberFormat';
-import { reportStopped } from '../common/stopped';
-import { facts } from '../common/text';
-import { guardHBase } from './guard';
+import { formatCount } from '../common/numbers';
+import { invalid, type Result } from '../common/problem';
+import { decodeLeniently } from '../common/textCoding';
+import type { RuleFinding, RuleResult } from '../findings/rule';
+import { toAddress } from '../znodes/connection/address';
+import { baseName, type ZPath } from '../znodes/path';
+import type { ProtobufFields } from '../znodes/values/protobuf';
+import type { Application, ProtobufMessage, Root } from './application';
+import { type ApplicationTree, below, malformed } from './common/applicationTree';
+import type { Risk } from './common/hazard';
+import {
+  type InternalState,
+  useOwnTools,
+  type WriteVerdict,
+  guardStates,
+} from './common/internalState';
+import type { ChildInput, MemberDraft, MemberFormat, MembershipInput } from './common/memberFormat';
+import type { PlannedTree, RootedWrite } from './common/plannedTree';
+import { forEach, reportStopped, diagnoseWith } from './common/sharedRules';
+import { facts } from './common/text';
+
+/** Until HBase 3, only ZooKeeper knows which WALs are unshipped (`ReplicationLogCleaner`). */
+const REPLICATION_DROPPED: Risk = {
+  severity: 'dataLoss',
+  effect: (names) =>
+    l10n.t('HBase will discard edits not yet replicated to these peers: {0}.', names),
+  remedy: useOwnTools,
+};
+
+/** Some 2.x masters take a missing location for a new cluster (HBASE-24833). */
+const META_LOST: Risk = {
+  severity: 'dataLoss',
+  effect: (names) =>
+    l10n.t(
+      'Without the location of hbase:meta in {0}, HBase can delete that table from disk.',
+      names,
+    ),
+  remedy: useOwnTools,
+};
+
+const PEER = /^replication\/peers\/([^/]+)$/;
+/** A queued WAL or bulk-loaded file. A recovered queue is named `<peer>-<dead server>`. */
+const QUEUE_ENTRY = /^replication\/(?:rs\/[^/]+|hfile-refs)\/([^/-]+)[^/]*\/[^/]+$/;
+
+/** The default names from `ZNodePaths`. A root is `zookeeper.znode.parent`. */
+const STATE: InternalState = {
+  marker:
+    /\/(?:hbaseid|master|backup-masters|meta-region-server|running|rs|table|splitWAL|region-in-transition|replication)(?=\/|$)/,
+  signature: 'hbaseid',
+  isRoot: async (tree, root) =>
+    (await tree.hasAny(root, 'hbaseid', 'meta-region-server')) &&
+    tree.hasAny(root, 'rs', 'backup-masters', 'splitWAL'),
+  traces: [
+    [/^(?:hbaseid|meta-region-server|splitWAL|region-in-transition|table\/hbase:meta)(?:\/|$)/],
+    // A server is named `host,port,start code`.
+    [/^(?:replication\/rs|rs|backup-masters)\/[^/,]+,\d+,\d{10,}(?:\/|$)/],
+    [/^(?:master|running|(?:table|replication\/peers|replication\/hfile-refs)\/.+)$/, /PBUF/],
+  ],
+  assess,
+  unknown: 'warning',
+};
+
+async function assess(
+  { kind, path, subpath }: RootedWrite,
+  tree: PlannedTree,
+  root: string,
+): Promise<WriteVerdict> {
+  if (kind === 'create') return undefined;
+  if (subpath === 'meta-region-server' || (subpath === '' && kind === 'delete')) return META_LOST;
+  // Below a chroot, the `rs` in `replication` can pass for the list of region servers.
+  const isInReplication = tree.isHidden(root) && root.endsWith('/replication');
+  const base = isInReplication ? root.slice(0, -'/replication'.length) : root;
+  const rest = path.slice(base.length + 1);
+  // The value of a queue entry is the position up to which its WAL has been shipped.
+  const peer = (QUEUE_ENTRY.exec(rest) ?? (kind === 'delete' ? PEER.exec(rest) : null))?.[1];
+  if (peer === undefined) return undefined;
+  const peerPath = `${base}/replication/peers/${peer}`;
+  // The queues of a removed peer are leftovers.
+  const mayExist = (await tree.has(peerPath)) || tree.isHidden(peerPath);
+  return mayExist ? [[REPLICATION_DROPPED, `${base}/replication`, peer]] : undefined;
+}
 
 interface Cluster {
   readonly path: ZPath;
@@ -98,7 +160,7 @@ const REGION_SERVER_FORMAT: MemberFormat = {
   parse: parseHBaseServer,
 };
 
-/** Apache HBase. A root is `zookeeper.znode.parent`. The rules follow its source. */
+/** Apache HBase. A root is `zookeeper.znode.parent`. The rules and verdicts follow its source. */
 export const hbase: Application = {
   name: 'HBase',
   recognize: (_, children) =>
@@ -118,14 +180,12 @@ export const hbase: Application = {
       status: hasMaster && regionServers > 0 ? undefined : 'problem',
     };
   },
-  diagnose: async (roots, tree) =>
-    runRules(
-      'hbase',
-      { 'no-master': forEach(noMaster), 'regions-offline': forEach(regionsOffline) },
-      await tree.readEach(roots, (root) => readCluster(root, tree)),
-    ),
+  diagnose: diagnoseWith('hbase', readCluster, {
+    'no-master': forEach(noMaster),
+    'regions-offline': forEach(regionsOffline),
+  }),
   findProtobuf: findHBaseMessage,
-  guard: guardHBase,
+  guard: guardStates(STATE),
   memberFormats: [REGION_SERVER_FORMAT],
 };
 
@@ -150,9 +210,9 @@ async function readCluster({ path, children }: Root, tree: ApplicationTree): Pro
   };
 }
 
-function noMaster({ path, hasMaster, isUp, regionServers, backupMasters }: Cluster): RuleOutcome[] {
+function noMaster({ path, hasMaster, isUp, regionServers, backupMasters }: Cluster): RuleResult {
   if (hasMaster) return [];
-  const start = { text: l10n.t('Start a master.') };
+  const start = l10n.t('Start a master.');
   if (!isUp && regionServers + backupMasters === 0)
     return reportStopped(
       'HBase',
@@ -160,28 +220,21 @@ function noMaster({ path, hasMaster, isUp, regionServers, backupMasters }: Clust
       l10n.t('No node is live, and the nodes shut down cleanly.'),
       [start],
     );
-  return [
-    {
-      severity: 'error',
-      mayBeHandover: true,
-      title: l10n.t('HBase has no active master'),
-      evidence: l10n.t(
-        'The master znode does not exist, so regions are not reassigned and schema changes fail. Region servers: {0}. Backup masters: {1}.',
-        formatCount(regionServers),
-        formatCount(backupMasters),
-      ),
-      remedy:
-        backupMasters > 0
-          ? [
-              {
-                text: l10n.t("Check the backup masters' logs; one should have taken over."),
-              },
-              start,
-            ]
-          : [start],
-      paths: [path],
-    },
-  ];
+  return {
+    severity: 'error',
+    mayBeHandover: true,
+    title: l10n.t('HBase has no active master'),
+    evidence: l10n.t(
+      'The master znode does not exist, so regions are not reassigned and schema changes fail. Region servers: {0}. Backup masters: {1}.',
+      formatCount(regionServers),
+      formatCount(backupMasters),
+    ),
+    remedy:
+      backupMasters > 0
+        ? [l10n.t("Check the backup masters' logs; one should have taken over."), start]
+        : [start],
+    paths: [path],
+  };
 }
 
 function regionsOffline({ path, hasMaster, regionServers, isMetaOpen }: Cluster): RuleFinding[] {
@@ -191,7 +244,7 @@ function regionsOffline({ path, hasMaster, regionServers, isMetaOpen }: Cluster)
       ? {
           title: l10n.t('HBase has no region server'),
           evidence: l10n.t('A master is active, but no region server is registered.'),
-          remedy: [{ text: l10n.t('Start the region servers, or check their logs.') }],
+          remedy: [l10n.t('Start the region servers, or check their logs.')],
         }
       : {
           mayBeHandover: true,
@@ -199,7 +252,7 @@ function regionsOffline({ path, hasMaster, regionServers, isMetaOpen }: Cluster)
           evidence: l10n.t(
             'meta-region-server is missing or not OPEN, so clients cannot look up regions.',
           ),
-          remedy: [{ text: l10n.t("Unless HBase is still starting, check the master's log.") }],
+          remedy: [l10n.t("Unless HBase is still starting, check the master's log.")],
         };
   return [{ ...finding, severity: 'error', paths: [path] }];
 }
