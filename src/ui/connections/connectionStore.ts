@@ -1,4 +1,4 @@
-import type { Disposable } from '../../base/disposable';
+import { DisposableOwner } from '../../base/disposable';
 import { Emitter, type Event } from '../../base/event';
 import type { Logger } from '../../base/logger';
 import type { ConnectionProfile } from '../../domain/znodes/connection/connection';
@@ -29,12 +29,11 @@ export interface ConnectionSettings {
  * This window's connection profiles: the user's, a trusted workspace's presets, and transient
  * profiles such as the sandbox.
  */
-export class ConnectionStore implements Disposable {
-  private readonly changes = new Emitter<void>();
-  private readonly addressChanges = new Emitter<string>();
+export class ConnectionStore extends DisposableOwner {
+  private readonly changes = this.store.add(new Emitter<void>());
+  private readonly addressChanges = this.store.add(new Emitter<string>());
   /** The last known address of each ID. It outlives a removal, because the ID may be reused. */
   private readonly addresses = new Map<string, string>();
-  private readonly subscription: Disposable;
   private readonly reported = new Set<string>();
   private current: readonly ConnectionProfile[];
   private readonly transient = new Map<string, ConnectionProfile>();
@@ -51,9 +50,10 @@ export class ConnectionStore implements Disposable {
     private readonly settings: ConnectionSettings,
     private readonly log: Logger,
   ) {
+    super();
     this.current = this.read();
     this.trackAddresses();
-    this.subscription = settings.onDidChange(() => this.refresh());
+    this.store.add(settings.onDidChange(() => this.refresh()));
   }
 
   get profiles(): readonly ConnectionProfile[] {
@@ -104,12 +104,6 @@ export class ConnectionStore implements Disposable {
   recognize(id: string, recognition: Recognition | undefined): void {
     this.inheritance.record(id, recognition);
     if (JSON.stringify(this.read()) !== JSON.stringify(this.current)) this.refresh();
-  }
-
-  dispose(): void {
-    this.subscription.dispose();
-    this.changes.dispose();
-    this.addressChanges.dispose();
   }
 
   private refresh(): void {

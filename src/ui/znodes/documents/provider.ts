@@ -20,9 +20,14 @@ import { ErrorPlaceholders } from '../../shared/znodes/errorPlaceholders';
 import { parseZnodeUri, znodeUri } from '../../shared/znodes/uri';
 import { PREVIEW_BYTES } from '../../shared/znodes/valueText';
 import { baseOf, type BaseVersions } from './baseVersions';
-import { type EditorContent, mayBeProtobuf, renderData } from './content';
+import {
+  mayBeProtobuf,
+  renderData,
+  toOneLine,
+  type EditorContent,
+  type FormattedValues,
+} from './content';
 import type { DocumentSaver, Encode } from './documentSaver';
-import { type FormattedValues, toOneLine } from './formattedValues';
 import type { SessionPath } from './save';
 
 /**

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type Disposable, DisposableOwner } from '../../../base/disposable';
+import { DisposableOwner } from '../../../base/disposable';
 import { UserError } from '../../../base/userError';
 import { formatCount } from '../../../domain/common/numbers';
 import { decodeUtf8 } from '../../../domain/common/textCoding';
@@ -272,8 +272,8 @@ function checkbox(
  * The diffs of the *Changes* view. Both sides are read-only and show the znodes as they were compared.
  * A live document could change or be edited, and would then differ from what gets written.
  */
-class SideDocuments implements Disposable {
-  private readonly documents = new VirtualDocuments(SCHEME);
+class SideDocuments extends DisposableOwner {
+  private readonly documents = this.store.add(new VirtualDocuments(SCHEME));
   private differences = new Map<string, Difference>();
   private comparison: Comparison | undefined;
   /** Part of each URI, because VS Code caches documents by URI. */
@@ -295,10 +295,6 @@ class SideDocuments implements Disposable {
     const name = displayName(toTargetPath({ target }, path), 60);
     const title = `${name} (${describeSide(target)} ← ${describeSide(source)})`;
     await vscode.commands.executeCommand('vscode.diff', ...uris, plainText(title));
-  }
-
-  dispose(): void {
-    this.documents.dispose();
   }
 
   private format(authority: 'source' | 'target', path: ZPath): string {

@@ -22,8 +22,7 @@ import { formatTargetName, withProductionLabel } from '../../shared/znodes/targe
 import { requireSession, type ZnodeContext } from '../../shared/znodes/znodeSelection';
 import type { ChangesViewServices } from './changesView';
 import { LIMIT } from './comparison';
-import { deleteResults } from './deleteResults';
-import { replaceAll } from './replace';
+import { deleteResults, replaceAll } from './editResults';
 import { ResultsView } from './results';
 
 export type FindContext = ChangesViewServices & Pick<Services, 'log' | 'extensionUri' | 'rings'>;

@@ -19,7 +19,7 @@ import { getClickedItem } from '../../shared/znodes/clickedItem';
 import { getZnodeOpenArgs } from '../../shared/znodes/uri';
 import { PREVIEW_BYTES } from '../../shared/znodes/valueText';
 import type { ZnodeLocation } from '../../shared/znodes/znodeLocation';
-import { previewValue, whyNotReplaceable } from './replace';
+import { previewValue, whyNotReplaceable } from './editResults';
 
 interface ZnodeNode {
   readonly kind: 'znode';

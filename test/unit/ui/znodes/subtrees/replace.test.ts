@@ -12,8 +12,11 @@ import { CreatedModes } from '../../../../../src/services/znodes/undo/journal';
 import { UndoFiles } from '../../../../../src/services/znodes/undo/undoFiles';
 import { Canceled } from '../../../../../src/ui/shared/prompts/prompter';
 import type { ChangeServices } from '../../../../../src/ui/shared/znodes/runChange';
-import { deleteResults } from '../../../../../src/ui/znodes/subtrees/deleteResults';
-import { replaceAll, whyNotReplaceable } from '../../../../../src/ui/znodes/subtrees/replace';
+import {
+  deleteResults,
+  replaceAll,
+  whyNotReplaceable,
+} from '../../../../../src/ui/znodes/subtrees/editResults';
 import type { ZkClient } from '../../../../../src/zk/api/client';
 import { RateLimiter } from '../../../../../src/zk/api/rateLimiter';
 import { Writer } from '../../../../../src/zk/api/writer';
