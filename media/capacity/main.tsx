@@ -1,5 +1,7 @@
 import '../shared/language';
 import * as l10n from '@vscode/l10n';
+import '../shared/page.css';
+import './report.css';
 import { render } from 'preact';
 import { changeInputs, type InputChange } from '../../src/domain/capacity/plan/edit';
 import { listEditableInputs } from '../../src/domain/capacity/report/inputs/editableInputs';
@@ -17,8 +19,6 @@ import { listen, post, runAction } from './api';
 import { focusRequested, Inputs, requestFocus } from './inputs';
 import { LatencyChart } from './latencyChart';
 import { Sections } from './sections';
-import '../shared/page.css';
-import './report.css';
 
 /** While an input is being changed, the answer follows at once and the rest after this delay. */
 const DETAILS_DELAY_MS = 300;
@@ -42,8 +42,7 @@ let curve: ReportCurve | undefined;
 function update(change?: InputChange): void {
   let { text } = snapshot;
   try {
-    const edit = change && changeInputs(text, [change]);
-    if (edit) text = text.slice(0, edit.from) + edit.text + text.slice(edit.to);
+    if (change) text = changeInputs(text, [change]);
     sentences = listEditableInputs(text);
   } catch {
     // The JSON is invalid, which the report says.

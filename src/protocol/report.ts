@@ -1,9 +1,8 @@
 import type { InputChange } from '../domain/capacity/plan/edit';
 
-/** The plan's file name and source text. */
+/** The plan's source text. */
 export interface ReportSnapshot {
   readonly type: 'snapshot';
-  readonly file: string;
   readonly text: string;
 }
 

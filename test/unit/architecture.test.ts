@@ -11,8 +11,8 @@ import {
   PlanCommands,
   PREFIX,
   SCHEME,
-  SNAPSHOT_SCHEME,
   Settings,
+  SNAPSHOT_SCHEME,
   Views,
 } from '../../src/ui/shared/host/contributions';
 
@@ -79,7 +79,7 @@ const INNER_LAYERS: Record<string, string> = {
   'src/zk': 'api wire auth transport admin engine cache sessions',
   'src/domain': 'common znodes findings applications rings rollout capacity health operations',
   'src/domain/capacity':
-    'goal result resultCollector rounding queueing load inputs ensemble pool workloads plan report config',
+    'goal modelPages result rounding queueing load inputs ensemble pool workloads plan report config',
   'src/domain/capacity/config': 'common planFolder merge targets lint write configChanges',
   'src/domain/health': 'monitoring forecast rules charts limits adoption logs',
   'src/services': 'files znodes capacity health operations assistant',

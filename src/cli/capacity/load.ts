@@ -34,7 +34,7 @@ import { CONNECTION, ENSEMBLE_OPTIONS, resolveEnsemble, withClient } from '../sh
 import { printError, write } from '../shared/output';
 import { readSavedConnections } from '../shared/savedConnections';
 import { usageFolder } from '../shared/stateFolder';
-import { hasRates, LOAD_OPTIONS, readLoadInput, type LoadInput } from './loadInput';
+import { hasRates, LOAD_OPTIONS, type LoadInput, readLoadInput } from './loadInput';
 import { readPlanFile } from './planFile';
 
 const options = {
@@ -151,8 +151,7 @@ async function run(connection: string, values: OptionValues<typeof options>): Pr
 async function saveInPlan(path: string, result: ThroughputResult): Promise<boolean> {
   const text = await readPlanFile(path);
   if (text === undefined) return false;
-  const edit = changeInputs(text, throughputInputs(result));
-  if (edit) await writeFile(path, text.slice(0, edit.from) + edit.text + text.slice(edit.to));
+  await writeFile(path, changeInputs(text, throughputInputs(result)));
   printError(l10n.t('the measured throughput was saved in {0}', path));
   return true;
 }

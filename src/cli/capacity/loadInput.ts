@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { planFacts } from '../../domain/capacity/config/common/facts';
 import type { ZooKeeperLoad } from '../../domain/capacity/load/zooKeeperLoad';
-import { parsePlan } from '../../domain/capacity/plan/document';
+import { readPlanFacts } from '../../domain/capacity/report/plan';
 import { sumOf } from '../../domain/common/arithmetic';
 import { isProblems } from '../../domain/common/problem';
 import {
@@ -149,8 +148,7 @@ function quantity(
 
 async function readPlannedLoad(path: string): Promise<ZooKeeperLoad> {
   const text = await readPlanFile(path);
-  const document = text === undefined ? undefined : parsePlan(text);
-  const facts = !document || isProblems(document) ? document : planFacts(document.input);
+  const facts = text === undefined ? undefined : readPlanFacts(text);
   if (facts && !isProblems(facts)) return facts.computed.load;
   throw new UsageError(
     l10n.t(

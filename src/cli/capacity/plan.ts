@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { planFacts } from '../../domain/capacity/config/common/facts';
 import { SERVER_TARGETS, TARGETS } from '../../domain/capacity/config/common/file';
 import { parsePlan } from '../../domain/capacity/plan/document';
 import { describeNearest } from '../../domain/capacity/report/nearestText';
+import { planFacts } from '../../domain/capacity/report/plan';
 import { describeMissedGoals, formatPlan } from '../../domain/capacity/report/planText';
 import { isProblems } from '../../domain/common/problem';
 import { defineCommand, EXIT, JSON_OPTION, type OptionValues, UsageError } from '../shared/command';

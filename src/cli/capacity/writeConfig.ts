@@ -3,14 +3,13 @@ import { basename, dirname, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
 import { UserError } from '../../base/userError';
-import { type PlanFacts, planFacts } from '../../domain/capacity/config/common/facts';
 import {
+  type ConfigTarget,
   isTarget,
   SERVER_TARGETS,
-  type ConfigTarget,
   TARGETS,
 } from '../../domain/capacity/config/common/file';
-import { escapesFolder, createRealPathResolver } from '../../domain/capacity/config/common/inside';
+import { createRealPathResolver, escapesFolder } from '../../domain/capacity/config/common/inside';
 import { defaultEnsembleName, isName } from '../../domain/capacity/config/common/names';
 import { parseHosts } from '../../domain/capacity/config/common/servers';
 import { noteText } from '../../domain/capacity/config/common/writeResult';
@@ -18,6 +17,7 @@ import { configChanges, findEnsembleName } from '../../domain/capacity/config/co
 import type { FileChange } from '../../domain/capacity/config/merge/changes';
 import { findOtherPlan } from '../../domain/capacity/config/planFolder';
 import type { PlanInput } from '../../domain/capacity/inputs/inputFields';
+import { type PlanFacts, planFacts } from '../../domain/capacity/report/plan';
 import { describeMissedGoals } from '../../domain/capacity/report/planText';
 import { isProblems } from '../../domain/common/problem';
 import { decodeTextFile, detectEncoding } from '../../domain/common/textFile';
@@ -54,8 +54,8 @@ export function parseTargets(names: readonly string[]): ReadonlySet<ConfigTarget
 
 /**
  * Writes a plan's config files and prints each path with its status: `new`, `changed`, `unchanged`
- * or `foreign`. Foreign files (not generated from a plan) are left untouched and cause a nonzero
- * exit code.
+ * or `foreign`. Foreign files (not generated from a plan) are left untouched. They and missed goals
+ * cause a nonzero exit code.
  */
 export async function writePlanFiles(
   planPath: string,
@@ -91,10 +91,11 @@ export async function writePlanFiles(
   const foreign = changes.filter(({ kind }) => kind === 'foreign');
   for (const { path } of foreign)
     printError(l10n.t('{0} was not generated from a plan, so it is left unchanged', path));
-  for (const line of describeMissedGoals(facts.plan)) printError(`${planPath}: ${line}`);
+  const missed = describeMissedGoals(facts.plan);
+  for (const line of missed) printError(`${planPath}: ${line}`);
   for (const note of notes) printError(noteText(note));
   if (foreign.length > 0) reported.failure = { code: 'incomplete' };
-  return foreign.length > 0 ? EXIT.failed : EXIT.ok;
+  return foreign.length + missed.length > 0 ? EXIT.failed : EXIT.ok;
 }
 
 /** Returns the plan's folder, unless writing there would overwrite another plan's files. */

@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import { planFacts } from '../../domain/capacity/config/common/facts';
 import { parseHosts } from '../../domain/capacity/config/common/servers';
 import { parsePlan } from '../../domain/capacity/plan/document';
+import { planFacts } from '../../domain/capacity/report/plan';
 import { describeMissedGoals } from '../../domain/capacity/report/planText';
 import { inEnglish } from '../../domain/common/language';
 import { isProblems } from '../../domain/common/problem';

@@ -1,3 +1,5 @@
+import { bisect } from './roots';
+
 /**
  * The regularized incomplete beta function and its inverse, used for quantiles of key shares on a
  * random hash ring. Uses the Lanczos approximation for ln Γ, and Lentz's method for the continued
@@ -64,12 +66,5 @@ export function betaQuantile(p: number, a: number, b: number): number {
   if (!(a > 0 && b > 0) || Number.isNaN(p)) return NaN;
   if (p <= 0) return 0;
   if (p >= 1) return 1;
-  let low = 0;
-  let high = 1;
-  for (;;) {
-    const middle = (low + high) / 2;
-    if (middle <= low || middle >= high) return middle;
-    if (incompleteBeta(middle, a, b) < p) low = middle;
-    else high = middle;
-  }
+  return bisect((x) => incompleteBeta(x, a, b), p, [0, 1]);
 }

@@ -1,8 +1,8 @@
 import { UserError } from '../../base/userError';
-import { planFacts } from '../../domain/capacity/config/common/facts';
 import type { PlanInput } from '../../domain/capacity/inputs/inputFields';
 import { DOCUMENT_VERSION, parsePlan } from '../../domain/capacity/plan/document';
 import { explainInfeasiblePlan } from '../../domain/capacity/report/nearestText';
+import { planFacts } from '../../domain/capacity/report/plan';
 import { formatPlan } from '../../domain/capacity/report/planText';
 import { isProblems, joinMessages, type Result } from '../../domain/common/problem';
 import { encodeUtf8 } from '../../domain/common/textCoding';

@@ -3,12 +3,8 @@ import * as vscode from 'vscode';
 import type { RingChoices } from '../../domain/rings/choices';
 import { assumePreset } from '../../domain/rings/discovery/decideRing';
 import { EMPTY_WHAT_IF } from '../../domain/rings/placement/whatIf';
-import {
-  computeMinimalEdit,
-  type ParsedRingFile,
-  readRingFile,
-  writeRingFile,
-} from '../../domain/rings/ringFile';
+import { type ParsedRingFile, readRingFile, writeRingFile } from '../../domain/rings/ringFile';
+import { createTextEdit } from '../shared/host/planEdit';
 import { attachRing, type RingHostServices } from './attach';
 import { readCommittedText } from './committed';
 import type { RingController } from './controller';
@@ -84,8 +80,7 @@ export class RingEditor {
    */
   private async write(choices: RingChoices): Promise<void> {
     const { document, services } = this;
-    const before = document.getText();
-    const text = writeRingFile(choices, before);
+    const text = writeRingFile(choices, document.getText());
     if (text === undefined) {
       const message = l10n.t(
         'Your change was not saved. Fix the errors in this ring’s text first.',
@@ -94,13 +89,10 @@ export class RingEditor {
       return this.revert();
     }
     const after = document.eol === vscode.EndOfLine.CRLF ? text.replaceAll('\n', '\r\n') : text;
-    const edit = computeMinimalEdit(before, after);
+    const edit = createTextEdit(document, after);
     if (!edit) return;
-    const range = new vscode.Range(document.positionAt(edit.start), document.positionAt(edit.end));
-    const change = new vscode.WorkspaceEdit();
-    change.replace(document.uri, range, edit.text);
     this.own = after;
-    if (await vscode.workspace.applyEdit(change)) this.kept = choices;
+    if (await vscode.workspace.applyEdit(edit)) this.kept = choices;
     else this.revert();
   }
 

@@ -1,10 +1,10 @@
 import { chmod, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it, beforeAll } from 'vitest';
-import { planFacts } from '../../../src/domain/capacity/config/common/facts';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { poolConfig } from '../../../src/domain/capacity/config/targets/pool';
 import { systemd } from '../../../src/domain/capacity/config/targets/systemd';
+import { planFacts } from '../../../src/domain/capacity/report/plan';
 import { isProblems } from '../../../src/domain/common/problem';
 import {
   checkHaproxy,
@@ -19,7 +19,7 @@ import {
   generateFiles,
   sampleFacts,
 } from '../../unit/domain/capacity/config/configSupport';
-import { SAMPLES, sample } from '../../unit/domain/capacity/plan/planSupport';
+import { sample, SAMPLES } from '../../unit/domain/capacity/plan/planSupport';
 
 /** Plan text that would break out of a string, comment, template or line unless escaped. */
 const HOSTILE = '"; rm -rf / #\n{{ $value }} ${HOME} %n \'\\ <!-- --> <<< \u2028x: y';
@@ -95,6 +95,7 @@ describe('generated files with the real programs that read them', () => {
       const { path, text: unit } = systemd(sampleFacts('queue', {}, HOSTILE), {
         planFile: 'a.zkplan.json',
         name: 'orders',
+        existing: new Map(),
       });
       const text = unit.replace('=/opt/zookeeper/', `=${home}/`);
       expect(await checkUnit(path, text)).toBe('');

@@ -6,11 +6,11 @@ import { promisify } from 'node:util';
 import { array, constantFrom, oneof, sample } from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import type { PlanFacts } from '../../../src/domain/capacity/config/common/facts';
 import { computeFileChanges } from '../../../src/domain/capacity/config/merge/changes';
 import { poolConfig } from '../../../src/domain/capacity/config/targets/pool';
 import { systemd } from '../../../src/domain/capacity/config/targets/systemd';
 import { isKeptSetting } from '../../../src/domain/capacity/inputs/ensembleFields';
+import type { PlanFacts } from '../../../src/domain/capacity/report/plan';
 import { isProblems } from '../../../src/domain/common/problem';
 import { checkUnit, ensureConfigPrograms } from '../../tools/configPrograms.mjs';
 import { ensureDebianPackages } from '../../tools/debian.mjs';
@@ -167,7 +167,7 @@ describe('hostile text from a plan or a server', () => {
     const { path, text } = systemd(withText(HOSTILE[0] ?? ''), {
       planFile: 'a',
       name: 'a',
-      zooCfg,
+      existing: new Map([['zoo.cfg', zooCfg]]),
     });
     expect(await checkUnit(path, text.replace(/^ExecStart=.*/m, 'ExecStart=/bin/true'))).toBe('');
   });

@@ -8,7 +8,7 @@ import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { merge } from '../../../src/domain/capacity/config/merge/merge';
 import type { LocalPorts as ServerPorts } from '../../../src/domain/capacity/config/targets/local';
-import { isProblems } from '../../../src/domain/common/problem';
+import { isProblems, joinMessages } from '../../../src/domain/common/problem';
 import {
   findInstallations,
   installationFromScript,
@@ -92,7 +92,7 @@ describe('a local ensemble', () => {
     for (let id = 1; id <= voters; id++) {
       const text = await readFile(join(folderOf(id), 'zoo.cfg'), 'utf8');
       const server = parseLocalServer(text, folderOf(id), String(id));
-      if (isProblems(server)) throw new Error(server[0].code);
+      if (isProblems(server)) throw new Error(joinMessages(server));
       servers.push(server);
     }
     const ui = new ScriptedUser({ pick: `Servers in ${folder}` }, ...answers);
@@ -101,7 +101,7 @@ describe('a local ensemble', () => {
       newestZxid,
       ask: queryLocalStatus,
       installationAt: installationFromScript,
-      setups: [{ kind: 'servers', folder, servers: currentServers(servers) }],
+      setups: [{ folder, servers: currentServers(servers) }],
       installations: [installationFromScript(join(root, 'zkServer.sh'))],
       shown: (path) => path,
       withProgress: (_, task) => task(signal, () => undefined),

@@ -4,10 +4,10 @@ import { copyFile, mkdir, mkdtemp, readdir, readFile, writeFile } from 'node:fs/
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import type { PlanFacts } from '../../../src/domain/capacity/config/common/facts';
 import { TLS_DIR } from '../../../src/domain/capacity/config/common/tls';
 import { merge } from '../../../src/domain/capacity/config/merge/merge';
 import { COMMIT_LOG_COUNT } from '../../../src/domain/capacity/ensemble/heap';
+import type { PlanFacts } from '../../../src/domain/capacity/report/plan';
 import type { ZkClient } from '../../../src/zk/api/client';
 import { ensureZooKeeper } from '../../tools/zookeeper/install.mjs';
 import { freePorts } from '../../tools/zookeeper/ports.mjs';

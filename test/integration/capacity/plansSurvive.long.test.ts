@@ -1,7 +1,7 @@
 import { afterEach, beforeAll, expect, test } from 'vitest';
-import { planFacts, type PlanFacts } from '../../../src/domain/capacity/config/common/facts';
 import { memoryFor } from '../../../src/domain/capacity/ensemble/heap';
 import { readPlan } from '../../../src/domain/capacity/plan/document';
+import { planFacts, type PlanFacts } from '../../../src/domain/capacity/report/plan';
 import { MIB } from '../../../src/domain/common/numbers';
 import { isProblems } from '../../../src/domain/common/problem';
 import { DEFAULT_MAX_BUFFER } from '../../../src/domain/znodes/maxBuffer';

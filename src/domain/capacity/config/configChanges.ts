@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { isProblems, type Result } from '../../common/problem';
-import type { ExistingFiles } from './common/blocks';
-import type { PlanFacts } from './common/facts';
-import type { ConfigTarget } from './common/file';
+import type { PlanFacts } from '../report/plan';
+import type { ConfigTarget, ExistingFiles } from './common/file';
 import { isName } from './common/names';
 import { findDynamicFileName } from './common/serverList';
 import { withoutReasons } from './common/text';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../../base/userError';
 import type { PlanInput } from '../inputs/inputFields';
-import type { ExistingFiles } from './common/blocks';
+import type { ExistingFiles } from './common/file';
 import { oneLine } from './common/text';
 
 // A plan may come from a stranger, so its `configFolder` must not direct files to where they would

@@ -4,9 +4,9 @@ import { isProblems, type Problem, problem, type Result } from '../../common/pro
 import { formatServerLine, isWildcardAddress } from '../../common/serverLine';
 import { listHosts } from '../inputs/hosts';
 import { hasRunningServers } from '../inputs/inputFields';
-import type { ExistingFiles } from './common/blocks';
-import { memoryMiB, neededMiB, type PlanFacts } from './common/facts';
-import type { ConfigTarget } from './common/file';
+import type { PlanFacts } from '../report/plan';
+import { memoryMiB, neededMiB } from './common/facts';
+import type { ConfigTarget, ExistingFiles, TargetOptions } from './common/file';
 import { poolName } from './common/names';
 import { readServerList, type ServerList } from './common/serverList';
 import {
@@ -27,22 +27,13 @@ import type { PodStage } from './targets/kubernetesStages';
 import { localEnsemble, type LocalPorts } from './targets/local';
 import { poolFiles } from './targets/poolFiles';
 import { prometheusFiles } from './targets/prometheus';
-import { membershipChange } from './targets/runbook';
+import { changesMembership } from './targets/runbook';
 import { summary } from './targets/summary';
 import { systemd } from './targets/systemd';
 import { myids, zooCfg, zooCfgDynamic } from './targets/zooCfg';
 
-export interface WriteOptions {
+export interface WriteOptions extends TargetOptions {
   readonly targets: ReadonlySet<ConfigTarget>;
-  /** The plan's file name, for header comments. */
-  readonly planFile: string;
-  /**
-   * The ensemble's name (see `isName`). Used for Kubernetes objects, units, Compose projects and
-   * Prometheus jobs.
-   */
-  readonly name: string;
-  /** The existing files. Servers listed in them keep their IDs and addresses. */
-  readonly existing: ExistingFiles;
   /** The hosts of the servers that the files don't list yet. Defaults to those in the plan. */
   readonly hosts?: readonly string[] | undefined;
   /** The stage for `kubernetes.yml`. Defaults to the one after that of the existing file. */
@@ -131,7 +122,8 @@ function generateFiles(facts: PlanFacts, options: WriteOptions): Result<Generate
   const servers = planServers(facts, known, list.isFixed ? countRoles(known) : undefined);
   const dynamicFile = chooseDynamicFile(list, servers, options.targets);
   const zoo = { planFile, dynamicFile, list, existing: existing.get('zoo.cfg') };
-  const containers = (path: string) => ({ planFile, name, existing: existing.get(path) });
+  const hasKubernetes = options.targets.has('kubernetes') || existing.has('kubernetes.yml');
+  const hasTlsInPods = isSecured('kubernetes.yml');
   const writers: Record<ConfigTarget, () => Result<WriteResult>> = {
     zoo: () =>
       zooCfg(facts, servers, { ...zoo, hasMetrics: options.targets.has('metrics'), hasTls }),
@@ -139,44 +131,14 @@ function generateFiles(facts: PlanFacts, options: WriteOptions): Result<Generate
     myid: () => written(...myids(servers)),
     java: () => written(javaEnv(facts, planFile, existing.get('java.env'))),
     metrics: () => written(),
-    compose: () => compose(facts, containers('docker-compose.yml')),
-    kubernetes: () =>
-      kubernetes(facts, {
-        ...containers('kubernetes.yml'),
-        hasTls: isSecured('kubernetes.yml'),
-        stage: options.podStage,
-      }),
-    systemd: () => written(systemd(facts, { planFile, name, zooCfg: zoo.existing })),
-    prometheus: () =>
-      written(
-        ...prometheusFiles(facts, servers, {
-          planFile,
-          name,
-          zooCfg: zoo.existing,
-          hasKubernetes: options.targets.has('kubernetes') || existing.has('kubernetes.yml'),
-        }),
-      ),
+    compose: () => compose(facts, options),
+    kubernetes: () => kubernetes(facts, { ...options, hasTls: hasTlsInPods }),
+    systemd: () => written(systemd(facts, options)),
+    prometheus: () => written(...prometheusFiles(facts, servers, options, hasKubernetes)),
     pool: () => written(...poolFiles(facts, { planFile, name: poolName(name) })),
     summary: () =>
-      written(
-        summary(facts, servers, {
-          planFile,
-          name,
-          list,
-          dynamicFile,
-          targets: options.targets,
-          zooCfg: zoo.existing,
-          hasTls,
-          hasTlsInPods: isSecured('kubernetes.yml'),
-        }),
-      ),
-    local: () =>
-      written(
-        ...localEnsemble(facts, servers, {
-          planFile,
-          ...(localPorts === undefined ? {} : { ports: localPorts }),
-        }),
-      ),
+      written(summary(facts, servers, { ...options, list, dynamicFile, hasTls, hasTlsInPods })),
+    local: () => written(...localEnsemble(facts, servers, { planFile, ports: localPorts })),
   };
   const targets = new Set(options.targets);
   // If zoo.cfg refers to a dynamic config file, always write both.
@@ -280,7 +242,7 @@ function serverListNotes(
     ];
   }
   const notes: WriteNote[] = [];
-  if (membershipChange(list.known, servers) !== undefined) {
+  if (changesMembership(list.known, servers)) {
     notes.push({
       kind: 'listChanged',
       path,

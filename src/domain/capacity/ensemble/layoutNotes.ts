@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { short } from '../../common/numbers';
-import type { PlanNote } from '../resultCollector';
-import { evenLayout, type FailureRates, evaluateLayout, type LayoutOutcome } from './layouts';
+import type { PlanNote } from '../result';
+import { evaluateLayout, evenLayout, type FailureRates, type LayoutOutcome } from './layouts';
 
 /**
- * Returns advice on a layout, given as voters per zone with empty zones omitted. No suggestion
+ * Returns advice on a layout that `planLayout` chose, given as voters per zone. No suggestion
  * results in more than `maxMinutes` per year without a quorum.
  */
 export function reviewLayout(
@@ -13,10 +13,10 @@ export function reviewLayout(
   maxMinutes = Infinity,
 ): PlanNote[] {
   const now = evaluateLayout(layout, rates);
+  const message = describeNoFaultTolerance(now.voters);
   const notes = [
-    faultToleranceNote(now),
+    now.tolerated === 0 ? { code: 'noFaultTolerance', message } : undefined,
     zoneNote(now),
-    unevenNote(now, rates),
     tooManyNote(now, rates, maxMinutes),
   ];
   return notes.filter((note) => note !== undefined);
@@ -32,20 +32,6 @@ export const describeNoFaultTolerance = (voters: number): string =>
 export const describeTwoZones = (): string =>
   l10n.t('With two zones, losing the larger one stops the ensemble. Put a voter in a third zone.');
 
-function faultToleranceNote({ voters, tolerated }: LayoutOutcome): PlanNote | undefined {
-  if (tolerated === 0) {
-    return { code: 'noFaultTolerance', message: describeNoFaultTolerance(voters) };
-  }
-  if (voters % 2 === 1) return undefined;
-  const message = l10n.t(
-    '{0} voters survive no more failures than {1}. Use {1} or {2}.',
-    voters,
-    voters - 1,
-    voters + 1,
-  );
-  return { code: 'evenVoters', message };
-}
-
 function zoneNote({ layout, voters, survivesAnyZone }: LayoutOutcome): PlanNote | undefined {
   if (survivesAnyZone || layout.length === 1) return undefined;
   if (layout.length === 2) return { code: 'twoZones', message: describeTwoZones() };
@@ -57,12 +43,6 @@ function zoneNote({ layout, voters, survivesAnyZone }: LayoutOutcome): PlanNote 
     better,
   );
   return { code: 'zoneHoldsMajority', message };
-}
-
-function unevenNote(now: LayoutOutcome, rates: FailureRates): PlanNote | undefined {
-  const even = evaluateLayout(evenLayout(now.voters, now.layout.length), rates);
-  if (!now.survivesAnyZone || even.minutesAYear >= 0.99 * now.minutesAYear) return undefined;
-  return { code: 'unevenZones', message: describeBetterLayout(even, now) };
 }
 
 /** Describes how much downtime a better layout would save. */
@@ -80,8 +60,7 @@ function tooManyNote(
   maxMinutes: number,
 ): PlanNote | undefined {
   if (now.voters <= 3) return undefined;
-  const fewerVoters = now.voters - (now.voters % 2 === 0 ? 1 : 2);
-  const fewer = evaluateLayout(evenLayout(fewerVoters, now.layout.length), rates);
+  const fewer = evaluateLayout(evenLayout(now.voters - 2, now.layout.length), rates);
   if (fewer.minutesAYear > Math.min(1.05 * now.minutesAYear, maxMinutes)) return undefined;
   const message = l10n.t(
     '{0} voters ({1} by zone) are just as available ({2} and {3} minutes of downtime per year) and write faster.',

@@ -1,4 +1,4 @@
-import { bisect } from '../../common/roots';
+import { tailQuantile } from '../../common/roots';
 import { atLeast, poissonBinomial } from './binomial';
 
 /** A cumulative distribution function: the probability that a duration is at most t, for t ≥ 0. */
@@ -17,12 +17,6 @@ export function delayed(distribution: Cdf, delay: number): Cdf {
   return (t) => (t < delay ? 0 : distribution(t - delay));
 }
 
-/** Finds the p-quantile of a distribution (0 < p < 1) by bisection, to full precision. */
-export function quantile(distribution: Cdf, p: number): number {
-  let high = 1e-9;
-  while (distribution(high) < p) {
-    high *= 2;
-    if (!(high < 1e12)) return Infinity;
-  }
-  return bisect(distribution, p, [0, high]);
-}
+/** Finds the p-quantile of a distribution, for 0 < p < 1. */
+export const quantile = (distribution: Cdf, p: number): number =>
+  tailQuantile((t) => 1 - distribution(t), p, 1e-9);

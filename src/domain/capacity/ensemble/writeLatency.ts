@@ -33,18 +33,10 @@ export interface WriteLatency {
 /**
  * Computes the latency of a write: round trips, the log, and the threads that pass it along. All
  * voters see the same arrivals and flush in step, so a quorum takes one log write plus the round
- * trip to its slowest voter. Returns a problem if the log or the pipeline is saturated. The measured
+ * trip to its slowest voter. Returns a problem if the log is saturated. The measured
  * errors are in media/docs/capacity/models/commit-latency.md.
  */
 export function computeWriteLatency(path: WritePath): Result<WriteLatency> {
-  const { utilization } = path.pipeline;
-  if (utilization >= 1) {
-    const message = l10n.t(
-      "The load is {0}% of the ensemble's capacity. Lower the load, or use faster servers, fewer voters (for writes) or observers (for reads).",
-      short(100 * utilization, 6),
-    );
-    return [problem('saturated', 'ensemble.utilizationGoal', message)];
-  }
   const log = solveGroupCommit(path.log);
   if (isProblems(log)) return log;
   const { network } = path;

@@ -6,9 +6,8 @@ import { checkGoal, type Goal } from '../goal';
 import { type PlanInput, type PoolInput, poolUse } from '../inputs/inputFields';
 import { findCheapestPool, type PoolChoice } from '../pool/instances';
 import { hotShareOfServer, poolState, sizePool } from '../pool/sizing';
-import { capSpread, exactImbalance, type Spread, modelSpread } from '../pool/spread';
-import { EXACT } from '../result';
-import { about, AT_MOST, type PlanReportBuilder } from '../resultCollector';
+import { capSpread, exactImbalance, modelSpread, type Spread } from '../pool/spread';
+import { about, AT_MOST, EXACT, type PlanReportBuilder } from '../result';
 import type { Demand } from '../workloads/demand';
 
 /** Sizes the workload's server pool. Returns undefined if the workload doesn't need one. */
@@ -241,7 +240,8 @@ function reportKeyMovement({ pool }: PlanInput, servers: number, report: PlanRep
   const preset = findPreset(pool.preset);
   // load-balancing policies don't assign keys to servers
   if (preset?.policy === true) return;
-  if (preset?.instability === 'modulo') {
+  const isModulo = preset?.instability === 'modulo';
+  if (isModulo) {
     report.note(
       'moduloIsNotConsistent',
       l10n.t(
@@ -251,17 +251,13 @@ function reportKeyMovement({ pool }: PlanInput, servers: number, report: PlanRep
         percent(movedByRing(servers)),
       ),
     );
-    report.add('pool.movedByOneMore', movedByModulo(servers), '%', {
-      label: l10n.t('Keys moved by adding a server'),
-      model: 'imbalance',
-      because: l10n.t('keys that move to another server with modulo placement, N/(N+1)'),
-    });
-    return;
   }
-  report.add('pool.movedByOneMore', movedByRing(servers), '%', {
+  report.add('pool.movedByOneMore', (isModulo ? movedByModulo : movedByRing)(servers), '%', {
     label: l10n.t('Keys moved by adding a server'),
     model: 'imbalance',
-    because: l10n.t('keys that move when a server joins, 1/(N+1)'),
+    because: isModulo
+      ? l10n.t('keys that move to another server with modulo placement, N/(N+1)')
+      : l10n.t('keys that move when a server joins, 1/(N+1)'),
   });
 }
 

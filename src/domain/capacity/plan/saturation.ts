@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { capitalize } from '../../common/language';
 import { percent, short } from '../../common/numbers';
 import { type Problem, problem } from '../../common/problem';
 import {
@@ -7,7 +8,6 @@ import {
   type Topology,
   writeThroughput,
 } from '../inputs/hardware/throughput';
-import { toSentence } from '../resultCollector';
 
 interface Rates {
   readonly reads: number;
@@ -92,5 +92,6 @@ function roundDown(value: number): number {
 function joinAlternatives(remedies: readonly string[]): string {
   const last = remedies.at(-1) ?? '';
   const others = remedies.slice(0, -1);
-  return toSentence(others.length === 0 ? last : l10n.t('{0}, or {1}', others.join(', '), last));
+  const text = others.length === 0 ? last : l10n.t('{0}, or {1}', others.join(', '), last);
+  return l10n.t('{0}.', capitalize(text));
 }

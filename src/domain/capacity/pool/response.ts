@@ -1,7 +1,7 @@
 import { tailQuantile } from '../../common/roots';
 import type { Cdf } from '../ensemble/orderStatistic';
 import type { PoolInput } from '../inputs/inputFields';
-import { approximateMgc } from '../queueing/mgc';
+import { mgcWaitQuantile } from '../queueing/mgc';
 import { solveMmc } from '../queueing/mmc';
 import { supermarketResponse } from '../queueing/supermarket';
 import type { Spread } from './spread';
@@ -39,8 +39,7 @@ export function responseQuantiles(
   }
   const service = (p: number): number => serviceQuantile(mu, serviceScv, p);
   if (lambda === 0) return service;
-  const { waitQuantile } = approximateMgc({ lambda, mu, servers: slots, serviceScv });
-  return (p) => waitQuantile(p) + service(p);
+  return (p) => mgcWaitQuantile({ lambda, mu, servers: slots, serviceScv }, p) + service(p);
 }
 
 /**

@@ -57,7 +57,6 @@ export interface PoolSize {
 
 /** The load and response time of the busiest server in a pool of `servers`. */
 export interface PoolState {
-  readonly servers: number;
   readonly imbalance: number;
   /** Arrival rate at the busiest server, in requests per second. */
   readonly hottest: number;
@@ -87,7 +86,6 @@ export function poolState(load: PoolLoad, servers: number): PoolState {
   const imbalance = spread.imbalanceAt(servers);
   const hottest = lambda * hottestShare(servers, imbalance, hotShareOfServer(load, servers));
   return {
-    servers,
     imbalance,
     hottest,
     utilization: hottest / (server.slots * server.requestsPerSecond),

@@ -5,21 +5,14 @@ import type { PlanInput } from '../inputs/inputFields';
 import { NETWORKS } from '../plan/ensembleShape';
 import type { Evaluation } from '../plan/evaluate';
 import { type Headroom, MAX_HEADROOM } from '../plan/headroom';
-import type { Plan } from './plan';
+import type { PlanFacts } from './plan';
 import type { ReportAnswer } from './types';
-
-/** A plan's inputs, its model and its results. */
-export interface ComputedPlan {
-  readonly input: PlanInput;
-  readonly computed: Evaluation;
-  readonly plan: Plan;
-}
 
 /**
  * Says what to build and how much more load it holds.
  * @param now the time in ms since the epoch. Without it, growth gives a duration instead of a date.
  */
-export function describeAnswer(facts: ComputedPlan, now?: number): ReportAnswer {
+export function describeAnswer(facts: PlanFacts, now?: number): ReportAnswer {
   const { goals, headroom, machine } = facts.plan;
   const missed = goals.filter(({ isMet }) => !isMet);
   return {
@@ -31,7 +24,7 @@ export function describeAnswer(facts: ComputedPlan, now?: number): ReportAnswer 
   };
 }
 
-function describeHeadline({ input, computed, plan }: ComputedPlan): string {
+function describeHeadline({ input, computed, plan }: PlanFacts): string {
   const { cores, memory, heap, disk, network } = computed.sizing.machine;
   const stated = [cores, memory, heap, disk, network].filter(({ isStated }) => isStated);
   const servers = describeServers(input, computed);
@@ -123,10 +116,7 @@ function describeDuration(months: number, now?: number): string {
 }
 
 /** Lists the hardware figures that come from defaults, although they could be measured. */
-export function listAssumptions({
-  input: { ensemble },
-  computed: { shape },
-}: ComputedPlan): string[] {
+export function listAssumptions({ input: { ensemble }, computed: { shape } }: PlanFacts): string[] {
   return [
     !shape.isMeasured &&
       l10n.t('Throughput is that of a typical server, until a load test measures it.'),

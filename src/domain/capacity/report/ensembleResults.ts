@@ -5,7 +5,7 @@ import { servingServers } from '../inputs/hardware/throughput';
 import type { EnsembleInput } from '../inputs/inputFields';
 import { hasBurst, type ZooKeeperLoad } from '../load/zooKeeperLoad';
 import { type EnsembleShape, failureRates } from '../plan/ensembleShape';
-import { about, type PlanReportBuilder } from '../resultCollector';
+import { about, type PlanReportBuilder } from '../result';
 
 /** Adds the ensemble's size, performance and availability to the report. */
 export function reportShape(
@@ -33,7 +33,6 @@ export function reportShape(
     })
     .add('ensemble.observers', shape.observers, '1', {
       label: l10n.t('Observers'),
-      model: 'throughput',
       because:
         shape.observers === 0
           ? l10n.t('voters serve all reads')
@@ -52,7 +51,6 @@ export function reportShape(
     })
     .add('ensemble.capacity', found.capacity, '1/s', {
       label: l10n.t('Capacity at the peak'),
-      model: 'throughput',
       accuracy: throughput,
       because: isMeasured
         ? l10n.t(
@@ -66,7 +64,6 @@ export function reportShape(
     })
     .add('ensemble.utilization', found.utilization, '%', {
       label: l10n.t('Utilization at the peak'),
-      model: 'throughput',
       accuracy: throughput,
       because: l10n.t(
         '{0} reads/s, including pings, and {1} writes/s',
@@ -109,7 +106,6 @@ export function reportShape(
     );
     report.add('ensemble.burstDuration', found.burstSeconds, 's', {
       label: l10n.t('Time for all clients to restart'),
-      model: 'throughput',
       accuracy: throughput,
       because: rates,
     });
@@ -120,7 +116,6 @@ export function reportShape(
       servingServers(shape);
     report.add('ensemble.stormDuration', seconds, 's', {
       label: l10n.t('Time until all clients have read a change'),
-      model: 'throughput',
       accuracy: throughput,
       because: l10n.t(
         '{0} clients reread the list, {1} in total',

@@ -9,7 +9,8 @@ import { MAX_DRAWN_UTILIZATION } from '../ensemble/writeLatency';
 import { evaluateGrown, MAX_HEADROOM } from '../plan/headroom';
 import type { PoolChoice } from '../pool/instances';
 import { poolState } from '../pool/sizing';
-import { type ComputedPlan, formatFactor } from './answer';
+import { formatFactor } from './answer';
+import type { PlanFacts } from './plan';
 import type { ReportCurve } from './types';
 
 const STEPS = 40;
@@ -27,7 +28,7 @@ interface LatencyModel extends Pick<ReportCurve, 'title' | 'note' | 'goal'> {
 }
 
 /** Samples the latency from half of today's load up to the highest load that the model covers. */
-export function traceLatency(facts: ComputedPlan): ReportCurve {
+export function traceLatency(facts: PlanFacts): ReportCurve {
   const { pool } = facts.computed;
   const { names, at, ...rest } = pool ? modelPool(pool) : modelWrites(facts);
   const farthest = Math.min(MAX_HEADROOM, PAST_HEADROOM * (facts.plan.headroom?.factor ?? 1));
@@ -63,7 +64,7 @@ function findLastFactor(at: LatencyModel['at'], farthest: number): number {
   return low;
 }
 
-const modelWrites = ({ input, computed }: ComputedPlan): LatencyModel => ({
+const modelWrites = ({ input, computed }: PlanFacts): LatencyModel => ({
   title: l10n.t('Write latency as the load grows'),
   note: l10n.t('estimated, at the normal peak'),
   names: [l10n.t('median'), 'p99'],
@@ -90,7 +91,7 @@ const modelPool = ({ load, size }: PoolChoice): LatencyModel => ({
   },
 });
 
-function listMarks({ input, plan: { headroom } }: ComputedPlan): ReportCurve['marks'] {
+function listMarks({ input, plan: { headroom } }: PlanFacts): ReportCurve['marks'] {
   const { growthPerYear } = input.ensemble;
   const marks = [{ factor: 1, text: l10n.t('today'), isLimit: false }];
   if (growthPerYear > 0) {

@@ -5,7 +5,7 @@ import type { UseLoad } from '../load/profiles/profile';
 import { computeProfileLoads, PROFILES } from '../load/profiles/profiles';
 import type { ZooKeeperLoad } from '../load/zooKeeperLoad';
 import { hasPathForEachWatch } from '../plan/evaluate';
-import { type PlanReportBuilder } from '../resultCollector';
+import type { PlanReportBuilder } from '../result';
 
 /** The results reported for each system, in order. */
 const listRules = () =>
@@ -34,7 +34,7 @@ export function reportLoad(
   report: PlanReportBuilder,
 ): void {
   for (const use of computeProfileLoads(uses)) {
-    report.startGroup(PROFILES[use.name].title);
+    report.startGroup(PROFILES[use.name].title, 'uses');
     for (const [name, unit, label] of listRules()) {
       const derived = use[name];
       if (derived === undefined) continue;
@@ -44,22 +44,16 @@ export function reportLoad(
     }
     noteTimeout(PROFILES[use.name].title, use.sessionTimeoutMs.value, report);
   }
-  const model = 'zookeeper-load';
   const all = l10n.t('from “uses” and “ownLoad”, members and clients');
   const paths =
     load.watchedPaths === 1
       ? l10n.t('on 1 path')
       : l10n.t('on {0} paths', short(load.watchedPaths));
   report
-    .startGroup(l10n.t('Load on ZooKeeper'))
-    .add('zooKeeper.sessions', load.sessions, '1', {
-      label: l10n.t('Sessions'),
-      model,
-      because: all,
-    })
+    .startGroup(l10n.t('Load on ZooKeeper'), 'zookeeper-load')
+    .add('zooKeeper.sessions', load.sessions, '1', { label: l10n.t('Sessions'), because: all })
     .add('zooKeeper.watches', load.watches, '1', {
       label: l10n.t('Watches'),
-      model,
       because: hasPathForEachWatch(ownLoad)
         ? l10n.t(
             '{0}: each of the {1} watches in “ownLoad” is assumed to have its own path, the worst case',
@@ -68,19 +62,10 @@ export function reportLoad(
           )
         : paths,
     })
-    .add('zooKeeper.reads', load.reads, '1/s', {
-      label: l10n.t('Reads'),
-      model,
-      because: all,
-    })
-    .add('zooKeeper.writes', load.writes, '1/s', {
-      label: l10n.t('Writes'),
-      model,
-      because: all,
-    })
+    .add('zooKeeper.reads', load.reads, '1/s', { label: l10n.t('Reads'), because: all })
+    .add('zooKeeper.writes', load.writes, '1/s', { label: l10n.t('Writes'), because: all })
     .add('zooKeeper.maxChildren', load.maxChildren, '1', {
       label: l10n.t('Most children of a znode'),
-      model,
       because: l10n.t('below one parent, with names of {0} bytes', short(load.childNameBytes)),
     });
   if (ownLoad.znodes === 0) return;

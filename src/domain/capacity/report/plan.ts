@@ -1,11 +1,13 @@
 import * as l10n from '@vscode/l10n';
+import { isProblems, type Result } from '../../common/problem';
 import type { Goal } from '../goal';
 import type { PlanInput } from '../inputs/inputFields';
-import type { Evaluation } from '../plan/evaluate';
+import { parsePlan } from '../plan/document';
+import { evaluate, type Evaluation } from '../plan/evaluate';
 import { findHeadroom, type Headroom } from '../plan/headroom';
 import type { Machine } from '../plan/machine';
 import { reportPool } from '../plan/poolPlan';
-import { type PlanNote, type PlanResult, PlanReportBuilder } from '../resultCollector';
+import { type PlanNote, PlanReportBuilder, type PlanResult } from '../result';
 import { roundDeep } from '../rounding';
 import { reportShape } from './ensembleResults';
 import { reportLoad } from './loadResults';
@@ -24,14 +26,35 @@ export interface Plan {
   readonly notes: readonly PlanNote[];
 }
 
+/** A plan's inputs, its model and its results. */
+export interface PlanFacts {
+  readonly input: PlanInput;
+  readonly plan: Plan;
+  readonly computed: Evaluation;
+  /** Heap size in MiB, if the user set it in `java.env`. */
+  readonly ownHeap?: number | undefined;
+}
+
+/** Evaluates the plan, or returns the problems that make it infeasible. */
+export function planFacts(input: PlanInput): Result<PlanFacts> {
+  const computed = evaluate(input);
+  return isProblems(computed) ? computed : { input, plan: buildPlan(input, computed), computed };
+}
+
+/** Parses and evaluates a plan file's text. */
+export function readPlanFacts(text: string): Result<PlanFacts> {
+  const document = parsePlan(text);
+  return isProblems(document) ? document : planFacts(document.input);
+}
+
 /** Builds a plan from the evaluation of its inputs. */
 export function buildPlan(input: PlanInput, planned: Evaluation): Plan {
   const { demand, pool, load, shape, sizing, goals } = planned;
-  const report = new PlanReportBuilder().startGroup(l10n.t('Pool'));
+  const report = new PlanReportBuilder().startGroup(l10n.t('Pool'), 'pool');
   if (demand !== undefined && pool !== undefined) reportPool(input, demand, pool, report);
   demand?.explain(report, pool);
   reportLoad(input, load, report);
-  report.startGroup(l10n.t('Ensemble'));
+  report.startGroup(l10n.t('Ensemble'), 'throughput');
   reportShape(input.ensemble, load, shape, report);
   reportSizing(input.ensemble, load, sizing, report);
   const { results, notes } = report;

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { displayWidth, padToWidth } from '../../common/columns';
-import { type ComputedPlan, describeAnswer, listAssumptions } from './answer';
+import { describeAnswer, listAssumptions } from './answer';
 import { describeNearest, formatNearest } from './nearestText';
-import type { Plan } from './plan';
+import type { Plan, PlanFacts } from './plan';
 import { describeGoals, formatGoalValues, groupResults } from './resultText';
 import { describeTiles } from './tiles';
 
@@ -14,7 +14,7 @@ interface TextOptions {
 }
 
 /** Formats a plan as plain text, in the words of the plan's page. */
-export function formatPlan(title: string, facts: ComputedPlan, options: TextOptions = {}): string {
+export function formatPlan(title: string, facts: PlanFacts, options: TextOptions = {}): string {
   const { input, plan } = facts;
   const { headline, headroom, caution } = describeAnswer(facts, options.now);
   const paragraphs = [

@@ -1,12 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { isProblems, type Problem } from '../../common/problem';
 import { parsePlan, type PlanDocument } from '../plan/document';
-import { evaluate } from '../plan/evaluate';
 import { fieldAt, parseFieldPath } from '../plan/paths';
-import { type ComputedPlan, describeAnswer, listAssumptions } from './answer';
+import { describeAnswer, listAssumptions } from './answer';
 import { traceLatency } from './latencyCurve';
 import { describeNearest } from './nearestText';
-import { buildPlan } from './plan';
+import { planFacts, type PlanFacts } from './plan';
 import { describeGoals, formatGoalValues, groupResults } from './resultText';
 import { describeTiles } from './tiles';
 import type { ReportCurve, ReportNearest, ReportPlan, ReportProblems } from './types';
@@ -30,11 +29,10 @@ export function buildReport(text: string, now?: number): ReportContent {
   const document = parsePlan(text);
   if (isProblems(document)) return { title: '', outcome: toReportProblems(document, false) };
   const { input } = document;
-  const planned = evaluate(input);
+  const facts = planFacts(input);
   const { title } = input;
   const nearest = () => describeNearest(input);
-  if (isProblems(planned)) return { title, outcome: toReportProblems(planned, true), nearest };
-  const facts = { input, computed: planned, plan: buildPlan(input, planned) };
+  if (isProblems(facts)) return { title, outcome: toReportProblems(facts, true), nearest };
   const outcome = buildSummary(facts, document, now);
   return {
     title,
@@ -53,7 +51,7 @@ function toReportProblems(problems: readonly Problem[], isInfeasible: boolean): 
   return { kind: 'problems', isInfeasible, problems: all };
 }
 
-function buildSummary(facts: ComputedPlan, { measured }: PlanDocument, now?: number): ReportPlan {
+function buildSummary(facts: PlanFacts, { measured }: PlanDocument, now?: number): ReportPlan {
   const { results, goals, notes } = facts.plan;
   const source = measured['ownLoad.writesPerSecond'];
   const missed = goals.filter(({ isMet }) => !isMet);

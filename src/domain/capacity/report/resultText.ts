@@ -2,8 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../common/groupBy';
 import { formatLongTime, short, type Unit, valueText } from '../../common/numbers';
 import type { Goal } from '../goal';
-import type { Accuracy } from '../result';
-import type { PlanResult } from '../resultCollector';
+import type { Accuracy, PlanResult } from '../result';
 import type { ReportGoal, ReportGroup } from './types';
 
 /** The number of significant digits that a plan stores. */

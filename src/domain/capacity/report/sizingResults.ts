@@ -3,7 +3,7 @@ import { bytes, ms, short } from '../../common/numbers';
 import type { EnsembleInput } from '../inputs/inputFields';
 import type { ZooKeeperLoad } from '../load/zooKeeperLoad';
 import type { EnsembleSizing } from '../plan/ensembleSizing';
-import { type PlanReportBuilder } from '../resultCollector';
+import type { PlanReportBuilder } from '../result';
 
 /** Adds each server's memory, disk, network, limits and timeouts to the report. */
 export function reportSizing(

@@ -3,11 +3,12 @@ import { bytes, short } from '../../common/numbers';
 import { NETWORKS } from '../plan/ensembleShape';
 import type { Size } from '../plan/machine';
 import type { PoolChoice } from '../pool/instances';
-import { type ComputedPlan, describeCores, describeDisk, describeNetwork } from './answer';
+import { describeCores, describeDisk, describeNetwork } from './answer';
+import type { PlanFacts } from './plan';
 import type { ReportTile } from './types';
 
 /** Lists a plan's decisions with their reasons. An ordinary network that is enough is left out. */
-export function describeTiles(facts: ComputedPlan): ReportTile[] {
+export function describeTiles(facts: PlanFacts): ReportTile[] {
   const {
     input,
     computed: { pool, sizing },
@@ -55,7 +56,7 @@ const describeSize = ({ size, needed, reason, isStated }: Size, path: string) =>
   input: { path, value: size, isSet: isStated },
 });
 
-function describePool({ input }: ComputedPlan, { size, type }: PoolChoice): ReportTile {
+function describePool({ input }: PlanFacts, { size, type }: PoolChoice): ReportTile {
   const { servers, survivors, binding } = size;
   const { instanceTypes } = input.pool;
   const reason = l10n.t(
@@ -75,7 +76,7 @@ function describePool({ input }: ComputedPlan, { size, type }: PoolChoice): Repo
   };
 }
 
-function describeVoters(facts: ComputedPlan): ReportTile {
+function describeVoters(facts: PlanFacts): ReportTile {
   const { shape, layout } = facts.computed.shape;
   const { voters, observers } = shape;
   const voting = voters === 1 ? l10n.t('1 voter') : l10n.t('{0} voters', voters);
@@ -89,7 +90,7 @@ function describeVoters(facts: ComputedPlan): ReportTile {
   };
 }
 
-function explainVoters({ input: { ensemble }, computed: { shape } }: ComputedPlan): string {
+function explainVoters({ input: { ensemble }, computed: { shape } }: PlanFacts): string {
   const { layout, voters, tolerated, survivesAnyZone } = shape.layout;
   const { observers } = shape.shape;
   if (observers > ensemble.observers) {

@@ -5,8 +5,10 @@ import type { InputOf } from '../inputs/inputFields';
 import { NO_LOAD } from '../load/zooKeeperLoad';
 import type { Constraint } from '../pool/sizing';
 import { zipfPopularity, zipfShare } from '../queueing/zipf';
-import { about } from '../resultCollector';
+import { about } from '../result';
 import { type Demand, storageConstraint } from './demand';
+
+const CHE = { model: 'che', accuracy: about(2) } as const;
 
 /** Models the demand of a distributed cache in front of a slower backing store. */
 export function cacheDemand(
@@ -57,14 +59,12 @@ export function cacheDemand(
     explain: (report, pool) => {
       if (pool === undefined) return;
       const { servers } = pool.size;
-      const stored =
-        (servers * pool.type.memoryBytes * input.memoryShare) /
-        pool.load.spread.imbalanceAt(servers);
+      const imbalance = pool.load.spread.imbalanceAt(servers);
+      const stored = (servers * pool.type.memoryBytes * input.memoryShare) / imbalance;
       report
         .add('cache.items', held, '1', {
           label: l10n.t('Items held'),
-          model: 'che',
-          accuracy: about(2),
+          ...CHE,
           because: l10n.t(
             'for {0} hits, out of {1} items with exponent {2}',
             percent(hitRatioGoal),
@@ -74,8 +74,7 @@ export function cacheDemand(
         })
         .add('cache.memory', memory, 'B', {
           label: l10n.t('Memory for the items'),
-          model: 'che',
-          accuracy: about(2),
+          ...CHE,
           because: l10n.t(
             'these items of {0} + {1} bytes; {2} servers can hold {3}',
             short(input.itemBytes),
@@ -86,27 +85,20 @@ export function cacheDemand(
         })
         .add('cache.missesPerSecond', misses, '1/s', {
           label: l10n.t('Misses'),
-          model: 'che',
-          accuracy: about(2),
+          ...CHE,
           because: l10n.t(
             '{0} of {1} reads/s go to the backing store',
             percent(1 - hitRatioGoal),
             short(gets),
           ),
         })
-        .add(
-          'cache.missesAfterLossPerSecond',
-          afterLoss(servers, pool.load.spread.imbalanceAt(servers)),
-          '1/s',
-          {
-            label: l10n.t('Misses after a loss'),
-            model: 'che',
-            accuracy: about(2),
-            because: l10n.t(
-              "plus all reads for the busiest server's keys while its replacements are cold",
-            ),
-          },
-        );
+        .add('cache.missesAfterLossPerSecond', afterLoss(servers, imbalance), '1/s', {
+          label: l10n.t('Misses after a loss'),
+          ...CHE,
+          because: l10n.t(
+            "plus all reads for the busiest server's keys while its replacements are cold",
+          ),
+        });
     },
     zooKeeper: () => NO_LOAD,
   };

@@ -10,7 +10,7 @@ import { NO_LOAD } from '../load/zooKeeperLoad';
 import type { PoolChoice } from '../pool/instances';
 import { responseDistribution } from '../pool/response';
 import { poolState } from '../pool/sizing';
-import { about, type PlanReportBuilder } from '../resultCollector';
+import { about, type PlanReportBuilder } from '../result';
 import { ceilSignificant } from '../rounding';
 import { copiesText, type Demand, replicaConstraint, storageConstraint } from './demand';
 
@@ -78,6 +78,7 @@ export function databaseDemand(
     explain: (report, pool) => {
       report.add('database.disk', disk, 'B', {
         label: l10n.t('Data on disk'),
+        model: 'database',
         because: l10n.t(
           '{0}, growing {1} a year for {2} months, {3}',
           bytes(input.datasetBytes),

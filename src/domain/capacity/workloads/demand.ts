@@ -2,10 +2,10 @@ import * as l10n from '@vscode/l10n';
 import { bytes } from '../../common/numbers';
 import type { Goal } from '../goal';
 import type { ZooKeeperLoad } from '../load/zooKeeperLoad';
-import type { PoolChoice, InstanceType } from '../pool/instances';
+import type { InstanceType, PoolChoice } from '../pool/instances';
 import type { Constraint } from '../pool/sizing';
 import type { Spread } from '../pool/spread';
-import { type PlanReportBuilder } from '../resultCollector';
+import type { PlanReportBuilder } from '../result';
 
 /** The demand that a workload puts on its server pool and on ZooKeeper. */
 export interface Demand {

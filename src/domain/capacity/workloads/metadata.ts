@@ -9,8 +9,7 @@ import { AVERAGE_WRITE_SHARE, NO_LOAD, type ZooKeeperLoad } from '../load/zooKee
 import type { PoolChoice } from '../pool/instances';
 import { poolState } from '../pool/sizing';
 import { solveExactMva, solveSchweitzerMva } from '../queueing/closedNetwork';
-import { EXACT } from '../result';
-import { about, type PlanReportBuilder } from '../resultCollector';
+import { about, EXACT, type PlanReportBuilder } from '../result';
 import { copiesText, type Demand, EVENLY, replicaConstraint, storageConstraint } from './demand';
 
 type Metadata = InputOf<'metadata'>;

@@ -4,8 +4,8 @@ import { bytes, short } from '../../common/numbers';
 import { isProblems, problem, type Result } from '../../common/problem';
 import type { InputOf } from '../inputs/inputFields';
 import { NO_LOAD, type ZooKeeperLoad } from '../load/zooKeeperLoad';
-import { approximateMgc } from '../queueing/mgc';
-import { about } from '../resultCollector';
+import { mgcWaitQuantile } from '../queueing/mgc';
+import { about } from '../result';
 import { copiesText, type Demand, EVENLY, replicaConstraint, storageConstraint } from './demand';
 
 /** Models the demand of a partitioned, replicated message queue with consumer groups. */
@@ -34,6 +34,7 @@ export function queueDemand(input: InputOf<'queue'>, loadFactor: number): Result
       report
         .add('queue.disk', disk, 'B', {
           label: l10n.t('Messages on disk'),
+          model: 'queue',
           because: l10n.t(
             '{0} messages/s of {1}, {2}, kept {3} h',
             short(mean),
@@ -53,7 +54,7 @@ export function queueDemand(input: InputOf<'queue'>, loadFactor: number): Result
             input.partitions,
           ),
         })
-        .add('queue.lag.p99', consumers.waitQuantile(0.99), 's', {
+        .add('queue.lag.p99', consumers.lag, 's', {
           label: l10n.t('Lag, 99%'),
           model: 'mgc',
           accuracy: about(20),
@@ -79,16 +80,16 @@ const MAX_CONSUMERS = 1_000_000;
 function sizeConsumerGroup(input: InputOf<'queue'>, lambda: number) {
   const { partitions, processingMs, processingVariation: serviceScv } = input;
   const mu = 1000 / processingMs;
-  const queueOf = (servers: number) => approximateMgc({ lambda, mu, servers, serviceScv });
+  const lag = (servers: number) => mgcWaitQuantile({ lambda, mu, servers, serviceScv }, 0.99);
   /** Time to drain the backlog in the fluid limit, which ignores random fluctuations. */
   const drainTime = (servers: number): number =>
     (lambda * input.outageSeconds) / (servers * mu - lambda);
   const fits = (servers: number): boolean =>
     lambda <= servers * mu * input.consumerUtilizationGoal &&
-    queueOf(servers).waitQuantile(0.99) <= input.lagGoalMs / 1000 &&
+    lag(servers) <= input.lagGoalMs / 1000 &&
     drainTime(servers) <= input.drainGoalSeconds;
   const needed = findSmallest(fits, MAX_CONSUMERS);
-  if (needed <= partitions) return { needed, ...queueOf(needed), drainTime: drainTime(needed) };
+  if (needed <= partitions) return { needed, lag: lag(needed), drainTime: drainTime(needed) };
   const message = l10n.t(
     'A group needs {0} consumers, but there are only {1} partitions. Use more partitions, process faster, or allow more lag.',
     needed === Infinity ? `> ${short(MAX_CONSUMERS)}` : needed,

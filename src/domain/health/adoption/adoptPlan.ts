@@ -1,4 +1,3 @@
-import { planFacts } from '../../capacity/config/common/facts';
 import { parseZooCfg } from '../../capacity/config/common/zooCfgParse';
 import { withHeadroom } from '../../capacity/ensemble/limitTable';
 import { ensemble as ENSEMBLE, isKeptSetting } from '../../capacity/inputs/ensembleFields';
@@ -9,6 +8,7 @@ import { DOCUMENT_VERSION, readPlan } from '../../capacity/plan/document';
 import type { InputChange } from '../../capacity/plan/edit';
 import { fieldAt, parseFieldPath, pathText, withValueAt } from '../../capacity/plan/paths';
 import { type Throughput, throughputInputs } from '../../capacity/plan/throughputInputs';
+import { planFacts } from '../../capacity/report/plan';
 import { sumOf } from '../../common/arithmetic';
 import { MAX_TEXT } from '../../common/fields/fields';
 import { readField } from '../../common/fields/readField';

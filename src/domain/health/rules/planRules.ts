@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { planFacts } from '../../capacity/config/common/facts';
 import { definePlanLimits } from '../../capacity/ensemble/limitTable';
 import { hasUses, type PlanInput } from '../../capacity/inputs/inputFields';
+import { planFacts } from '../../capacity/report/plan';
 import { bytes, short, significant } from '../../common/numbers';
 import { isProblems, joinMessages } from '../../common/problem';
 import type { Report } from '../../findings/finding';

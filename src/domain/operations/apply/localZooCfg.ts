@@ -1,4 +1,3 @@
-import type { PlanFacts } from '../../capacity/config/common/facts';
 import { findDynamicFileName } from '../../capacity/config/common/serverList';
 import { newServer } from '../../capacity/config/common/servers';
 import type { WriteNote } from '../../capacity/config/common/writeResult';
@@ -6,6 +5,7 @@ import { cfgValue, parseZooCfg } from '../../capacity/config/common/zooCfgParse'
 import { merge } from '../../capacity/config/merge/merge';
 import { isLocalZooCfg, LOCAL_HEADER } from '../../capacity/config/targets/local';
 import { keysText, zooCfg } from '../../capacity/config/targets/zooCfg';
+import type { PlanFacts } from '../../capacity/report/plan';
 import { inEnglish } from '../../common/language';
 import { formatServerLine } from '../../common/serverLine';
 import type { ServerLines } from './members';

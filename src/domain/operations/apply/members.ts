@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import type { PlanFacts } from '../../capacity/config/common/facts';
 import { countRoles, placeholderHost, planServers } from '../../capacity/config/common/servers';
 import { listHosts } from '../../capacity/inputs/hosts';
+import type { PlanFacts } from '../../capacity/report/plan';
 import {
   addressesOf,
   formatServerLine,

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { isPlannedStandalone, type PlanFacts } from '../../capacity/config/common/facts';
+import { isPlannedStandalone } from '../../capacity/config/common/facts';
+import type { PlanFacts } from '../../capacity/report/plan';
 import { isVoteKey } from '../../common/quorum';
 import { readServerEntry } from '../../common/serverLine';
 import { modelEnsemble } from '../../health/monitoring/ensembleModel';

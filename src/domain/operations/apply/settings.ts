@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { plannedHeapMiB, type PlanFacts } from '../../capacity/config/common/facts';
+import { plannedHeapMiB } from '../../capacity/config/common/facts';
 import { isSameFolder, PORT_KEYS } from '../../capacity/config/common/hostKeys';
 import { isListKey } from '../../capacity/config/common/serverList';
 import { parseZooCfg } from '../../capacity/config/common/zooCfgParse';
 import { defaultValue, limitKeys, timeoutKeys } from '../../capacity/config/common/zooKeys';
+import type { PlanFacts } from '../../capacity/report/plan';
 import { MIB } from '../../common/numbers';
 import type { ServerLine } from '../../common/serverLine';
 import { HEAP_SLACK } from '../../health/rules/plan/planSettings';

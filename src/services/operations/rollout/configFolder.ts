@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
 import { UserError } from '../../../base/userError';
-import type { PlanFacts } from '../../../domain/capacity/config/common/facts';
 import {
   createRealPathResolver,
   escapesFolder,
@@ -12,6 +11,7 @@ import { planServers } from '../../../domain/capacity/config/common/servers';
 import { noteText } from '../../../domain/capacity/config/common/writeResult';
 import { MAX_CFG_LENGTH } from '../../../domain/capacity/config/common/zooCfgParse';
 import { localEnsemble } from '../../../domain/capacity/config/targets/local';
+import type { PlanFacts } from '../../../domain/capacity/report/plan';
 import { decodeTextFile } from '../../../domain/common/textFile';
 import { buildLocalZooCfg } from '../../../domain/operations/apply/localZooCfg';
 import type { ServerLines } from '../../../domain/operations/apply/members';

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import type { PlanFacts } from '../../../domain/capacity/config/common/facts';
 import { LOOPBACK } from '../../../domain/capacity/config/targets/local';
 import { listHosts } from '../../../domain/capacity/inputs/hosts';
+import type { PlanFacts } from '../../../domain/capacity/report/plan';
 import { formatServerLine, type ServerLine } from '../../../domain/common/serverLine';
 import { labelOf } from '../../../domain/health/monitoring/serverNames';
 import {

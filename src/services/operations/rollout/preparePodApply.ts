@@ -4,17 +4,17 @@ import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
 import { UserError } from '../../../base/userError';
-import type { PlanFacts } from '../../../domain/capacity/config/common/facts';
 import { noteText } from '../../../domain/capacity/config/common/writeResult';
 import { configChanges } from '../../../domain/capacity/config/configChanges';
 import { KUBERNETES_FILE } from '../../../domain/capacity/config/targets/kubernetes';
 import {
   missingFrom,
-  podName,
   podMembership,
+  podName,
   type PodStage,
   stageWith,
 } from '../../../domain/capacity/config/targets/kubernetesStages';
+import type { PlanFacts } from '../../../domain/capacity/report/plan';
 import { isProblems } from '../../../domain/common/problem';
 import {
   describeFileChanges,
@@ -42,7 +42,7 @@ import {
   revisionOf,
   setOf,
 } from './podEnsemble';
-import type { PrepareOptions, PreparedApply } from './prepareApply';
+import type { PreparedApply, PrepareOptions } from './prepareApply';
 
 type PodApplyOptions = Pick<PrepareOptions, 'facts' | 'planFile' | 'sampler'> & {
   readonly folder: string;

@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../../base/userError';
-import type { PlanFacts } from '../../../domain/capacity/config/common/facts';
 import type { ConfigTarget } from '../../../domain/capacity/config/common/file';
 import { type ConfigChanges, configChanges } from '../../../domain/capacity/config/configChanges';
 import type { FileChange } from '../../../domain/capacity/config/merge/changes';
@@ -9,6 +8,7 @@ import { findOtherPlan, toConfigFolder } from '../../../domain/capacity/config/p
 import { parsePlanHost } from '../../../domain/capacity/inputs/hosts';
 import { parsePlan } from '../../../domain/capacity/plan/document';
 import { changeInputs } from '../../../domain/capacity/plan/edit';
+import type { PlanFacts } from '../../../domain/capacity/report/plan';
 import { isProblems } from '../../../domain/common/problem';
 import { hostText } from '../../../domain/common/serverLine';
 import type { Notice, Prompter, PromptHeader } from '../../shared/prompts/prompter';
@@ -127,16 +127,13 @@ async function recordInPlan(
     [['ensemble', 'hosts'], ensemble.hosts, hosts],
     [['ensemble', 'tls'], ensemble.tls, ensemble.tls || chosen.facts.input.ensemble.tls],
   ] as const;
-  const edit = changeInputs(
+  const changed = changeInputs(
     text,
     inputs.flatMap(([at, was, value]) =>
       isDeepStrictEqual(was, value) ? [] : { path: at, value },
     ),
   );
-  if (!edit) return [];
-  return [
-    { kind: 'changed', path, text: text.slice(0, edit.from) + edit.text + text.slice(edit.to) },
-  ];
+  return changed === text ? [] : [{ kind: 'changed', path, text: changed }];
 }
 
 /** Shows each note separately, because VS Code truncates long notifications. */

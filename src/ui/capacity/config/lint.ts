@@ -2,7 +2,6 @@ import * as vscode from 'vscode';
 import { Coalescer } from '../../../base/async';
 import { DisposableOwner } from '../../../base/disposable';
 import type { Logger } from '../../../base/logger';
-import { planFacts } from '../../../domain/capacity/config/common/facts';
 import { type CfgRange, MAX_CFG_LENGTH } from '../../../domain/capacity/config/common/zooCfgParse';
 import type { Fix, LintFinding } from '../../../domain/capacity/config/lint/finding';
 import {
@@ -10,7 +9,7 @@ import {
   looksLikeZooCfg,
   type NearbyPlan,
 } from '../../../domain/capacity/config/lint/lint';
-import { parsePlan } from '../../../domain/capacity/plan/document';
+import { readPlanFacts } from '../../../domain/capacity/report/plan';
 import { isProblems } from '../../../domain/common/problem';
 import { plainText } from '../../shared/text/plainText';
 import { isOneDevice } from './devices';
@@ -155,8 +154,7 @@ class NearbyPlans {
   private async read(uri: vscode.Uri, file: string): Promise<NearbyPlan | undefined> {
     const text = (await vscode.workspace.openTextDocument(uri)).getText();
     if (this.last?.text === text && this.last.plan?.file === file) return this.last.plan;
-    const document = parsePlan(text);
-    const facts = isProblems(document) ? document : planFacts(document.input);
+    const facts = readPlanFacts(text);
     const plan = isProblems(facts) ? undefined : { file, facts };
     this.last = { text, plan };
     return plan;

@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../../base/userError';
-import { type PlanFacts, planFacts } from '../../../domain/capacity/config/common/facts';
 import { type ConfigTarget, isTarget, TARGETS } from '../../../domain/capacity/config/common/file';
 import { relativeFolder } from '../../../domain/capacity/config/common/inside';
 import { isName } from '../../../domain/capacity/config/common/names';
@@ -10,19 +9,20 @@ import type { FileChange } from '../../../domain/capacity/config/merge/changes';
 import { defaultFolder, findOtherPlan } from '../../../domain/capacity/config/planFolder';
 import { findTlsFile } from '../../../domain/capacity/config/write';
 import { hasRunningServers } from '../../../domain/capacity/inputs/inputFields';
+import { type PlanFacts, planFacts } from '../../../domain/capacity/report/plan';
 import { inEnglish } from '../../../domain/common/language';
 import { isProblems, joinMessages } from '../../../domain/common/problem';
 import { hostText } from '../../../domain/common/serverLine';
 import { pickAtLeastOne } from '../../shared/prompts/pickAtLeastOne';
 import {
-  type PickItem,
   getStepHeader,
-  runSteps,
   linkSteps,
-  type StepTable,
+  type PickItem,
   type Prompter,
   type PromptHeader,
+  runSteps,
   type Step,
+  type StepTable,
 } from '../../shared/prompts/prompter';
 
 /** The workspace folder that contains a plan. Paths are relative to it, with `/` separators. */

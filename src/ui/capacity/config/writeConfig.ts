@@ -1,12 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { UserError } from '../../../base/userError';
-import { planFacts } from '../../../domain/capacity/config/common/facts';
 import { SERVER_TARGETS } from '../../../domain/capacity/config/common/file';
 import { defaultEnsembleName } from '../../../domain/capacity/config/common/names';
 import type { FileChange } from '../../../domain/capacity/config/merge/changes';
 import { findPlanFolder } from '../../../domain/capacity/config/planFolder';
-import { parsePlan } from '../../../domain/capacity/plan/document';
+import { readPlanFacts } from '../../../domain/capacity/report/plan';
 import { inEnglish } from '../../../domain/common/language';
 import { isProblems } from '../../../domain/common/problem';
 import { PlanCommands } from '../../shared/host/contributions';
@@ -38,8 +37,8 @@ export async function writeConfig(
     );
     return;
   }
-  const document = parsePlan((await vscode.workspace.openTextDocument(uri)).getText());
-  const facts = isProblems(document) ? document : inEnglish(() => planFacts(document.input));
+  const document = await vscode.workspace.openTextDocument(uri);
+  const facts = inEnglish(() => readPlanFacts(document.getText()));
   if (isProblems(facts)) {
     const [first] = facts;
     const text = first === undefined ? '' : `${first.where} ${first.message}`.trim();

@@ -2,11 +2,11 @@ import { basename, dirname, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { UserError } from '../../../base/userError';
-import { planFacts } from '../../../domain/capacity/config/common/facts';
 import { findPlanFolder } from '../../../domain/capacity/config/planFolder';
 import { KUBERNETES_FILE } from '../../../domain/capacity/config/targets/kubernetes';
 import type { PlanInput } from '../../../domain/capacity/inputs/inputFields';
 import { parsePlan } from '../../../domain/capacity/plan/document';
+import { planFacts } from '../../../domain/capacity/report/plan';
 import { describeMissedGoals } from '../../../domain/capacity/report/planText';
 import { inEnglish } from '../../../domain/common/language';
 import { isProblems, joinMessages } from '../../../domain/common/problem';
@@ -14,9 +14,9 @@ import { isPlainHost } from '../../../domain/operations/balance/closeCommand';
 import type { RolloutTarget } from '../../../services/operations/rollout/options';
 import type { PodGroup } from '../../../services/operations/rollout/podEnsemble';
 import {
-  type PrepareOptions,
   prepareApply,
   type PreparedApply,
+  type PrepareOptions,
 } from '../../../services/operations/rollout/prepareApply';
 import { preparePodApply } from '../../../services/operations/rollout/preparePodApply';
 import type { Writer } from '../../../zk/api/writer';

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { beforeAll, describe, expect, it } from 'vitest';
-import type * as Facts from '../../../../src/domain/capacity/config/common/facts';
+import type * as Facts from '../../../../src/domain/capacity/report/plan';
 import { TARGETS } from '../../../../src/domain/capacity/config/common/file';
 import type * as Write from '../../../../src/domain/capacity/config/write';
 import type * as Language from '../../../../src/domain/common/language';
@@ -20,7 +20,7 @@ const OPTIONS = { planFile: 'a.zkplan.json', name: 'zk', targets: new Set(TARGET
 const ENTRY = `
   export * from './src/domain/common/language';
   export const load = async () => ({
-    ...(await import('./src/domain/capacity/config/common/facts')),
+    ...(await import('./src/domain/capacity/report/plan')),
     ...(await import('./src/domain/capacity/config/write')),
   });`;
 

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { computeMinimalEdit } from '../../../../src/domain/common/minimalEdit';
 import type { RingChoices } from '../../../../src/domain/rings/choices';
 import {
   normalizeRelativePath,
   readRingFile,
-  computeMinimalEdit,
   withFiles,
   writeRingFile,
 } from '../../../../src/domain/rings/ringFile';

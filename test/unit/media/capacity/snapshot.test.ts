@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { modelPage } from '../../../../src/domain/capacity/report/modelPages';
+import { modelPage } from '../../../../src/domain/capacity/modelPages';
 import { buildReport } from '../../../../src/domain/capacity/report/report';
 import type { ReportPlan } from '../../../../src/domain/capacity/report/types';
 import { SAMPLES, sampleText } from '../../domain/capacity/plan/planSupport';

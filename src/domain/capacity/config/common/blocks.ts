@@ -77,9 +77,6 @@ function parseMarkerName(line: string, which: string, style: CommentStyle): stri
   return line === MARKERS[style](which + name) ? name : undefined;
 }
 
-/** Contents of the existing files, by path. */
-export type ExistingFiles = ReadonlyMap<string, string>;
-
 /** Returns a file's generated blocks by name, without reasons. Empty if we did not generate the file. */
 export function findGeneratedBlocks(text = ''): ReadonlyMap<string, string> {
   const pieces = splitBlocks(withoutReasons(text).split('\n'), 'hash');

@@ -1,28 +1,7 @@
 import { bytes, MIB, short } from '../../../common/numbers';
-import { isProblems, type Result } from '../../../common/problem';
 import { memoryFor } from '../../ensemble/heap';
 import type { Goal } from '../../goal';
-import type { PlanInput } from '../../inputs/inputFields';
-import { evaluate, type Evaluation } from '../../plan/evaluate';
-import { type Plan, buildPlan } from '../../report/plan';
-
-/**
- * A plan together with its evaluation, for generators that need the computed values and their
- * reasons.
- */
-export interface PlanFacts {
-  readonly input: PlanInput;
-  readonly plan: Plan;
-  readonly computed: Evaluation;
-  /** Heap size in MiB, if the user set it in `java.env`. */
-  readonly ownHeap?: number | undefined;
-}
-
-/** Evaluates the plan, or returns the problems that make it infeasible. */
-export function planFacts(input: PlanInput): Result<PlanFacts> {
-  const computed = evaluate(input);
-  return isProblems(computed) ? computed : { input, plan: buildPlan(input, computed), computed };
-}
+import type { PlanFacts } from '../../report/plan';
 
 /** Returns the plan's explanation for the entry of `plan.results` with this name. */
 export const because = ({ plan: { results } }: PlanFacts, name: string): string =>

@@ -75,3 +75,16 @@ export const isTarget = (text: string): text is ConfigTarget =>
  * dynamic.
  */
 export const SERVER_TARGETS: readonly ConfigTarget[] = ['zoo', 'myid', 'java', 'summary'];
+
+/** Contents of the existing files, by path. */
+export type ExistingFiles = ReadonlyMap<string, string>;
+
+/** What the generator of any target may need besides the plan. */
+export interface TargetOptions {
+  /** The plan's file name, for header comments. */
+  readonly planFile: string;
+  /** The ensemble's name (see `isName`), for Kubernetes objects, units, Compose projects and Prometheus jobs. */
+  readonly name: string;
+  /** The existing files. Servers listed in them keep their IDs and addresses. */
+  readonly existing: ExistingFiles;
+}

@@ -1,4 +1,4 @@
-import type { PlanFacts } from './facts';
+import type { PlanFacts } from '../../report/plan';
 import { type PlannedServer, PORTS } from './servers';
 import { cfgNumber, cfgValue, type ZooCfg } from './zooCfgParse';
 import type { ConfigKey } from './zooKeys';

@@ -7,7 +7,7 @@ import {
   isWildcardAddress,
   readServerEntry,
 } from '../../../common/serverLine';
-import type { ExistingFiles } from './blocks';
+import type { ExistingFiles } from './file';
 import { type KnownServers, MAX_SERVERS, newServer, placeholderHost, PORTS } from './servers';
 import { type CfgEntry, cfgNumber, cfgValue, parseZooCfg, type ZooCfg } from './zooCfgParse';
 

@@ -1,16 +1,16 @@
 import {
   addressesOf,
   bareHost,
+  formatServerLine,
   isHost,
   isWildcardAddress,
   type ServerLine,
-  formatServerLine,
   type ServerRole,
 } from '../../../common/serverLine';
 import type { RolloutMembership } from '../../../rollout/state';
 import { assignZones } from '../../ensemble/layouts';
 import { listHosts } from '../../inputs/hosts';
-import type { PlanFacts } from './facts';
+import type { PlanFacts } from '../../report/plan';
 
 /** A server in the planned ensemble. */
 export interface PlannedServer {

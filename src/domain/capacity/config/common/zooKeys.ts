@@ -5,7 +5,8 @@ import { DEFAULT_SNAP_COUNT } from '../../ensemble/disk';
 import { COMMIT_LOG_COUNT } from '../../ensemble/heap';
 import { outstandingForAll } from '../../ensemble/limitChecks';
 import { withHeadroom } from '../../ensemble/limitTable';
-import { because, missedGoal, type PlanFacts } from './facts';
+import type { PlanFacts } from '../../report/plan';
+import { because, missedGoal } from './facts';
 import { words } from './text';
 import type { ZooCfg } from './zooCfgParse';
 
@@ -58,6 +59,13 @@ export const PLAN_KEYS: ReadonlySet<string> = new Set(
 );
 
 const MAX_SESSION_TICKS = 20;
+
+/** Returns the keys that the plan sizes. */
+export const sizingKeys = (facts: PlanFacts): ConfigKey[] => [
+  ...timeoutKeys(facts),
+  ...limitKeys(facts),
+  ...diskKeys(facts),
+];
 
 /** Returns the timeout keys, in the units that ZooKeeper expects (milliseconds or ticks). */
 export function timeoutKeys(facts: PlanFacts): ConfigKey[] {

@@ -1,12 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { isServerKey, parseServerLine } from '../../../common/serverLine';
-import { isPlannedStandalone, type PlanFacts } from '../common/facts';
+import type { PlanFacts } from '../../report/plan';
+import { isPlannedStandalone } from '../common/facts';
 import { isListKey } from '../common/serverList';
 import { oneLine } from '../common/text';
 import { cfgNumber, parseZooCfg, type ZooCfg } from '../common/zooCfgParse';
-import { diskKeys, ensembleKeys, limitKeys, timeoutKeys } from '../common/zooKeys';
+import { ensembleKeys, sizingKeys } from '../common/zooKeys';
 import { reconcileKeys } from '../merge/existingSettings';
-import { lintQuorum, lintServers, countVoters } from './ensemble';
+import { countVoters, lintQuorum, lintServers } from './ensemble';
 import { lintEntries } from './entries';
 import { type LintFinding, MAX_FINDINGS, setValue, warning } from './finding';
 import { lintDevice, lintServer } from './server';
@@ -71,12 +72,7 @@ export function looksLikeZooCfg(text: string, hasZooKeeperName = false): boolean
 
 /** Flags values that differ from the plan in the same folder. */
 function lintAgainstPlan(cfg: ZooCfg, facts: PlanFacts, planFile: string): LintFinding[] {
-  const planned = [
-    ...timeoutKeys(facts),
-    ...limitKeys(facts),
-    ...diskKeys(facts),
-    ...(isPlannedStandalone(facts) ? [] : ensembleKeys()),
-  ];
+  const planned = [...sizingKeys(facts), ...(isPlannedStandalone(facts) ? [] : ensembleKeys())];
   // Values that writing the plan would keep are not findings.
   const { keys } = reconcileKeys(planned, cfg);
   const differing = keys.flatMap(({ key, value, reason }): LintFinding[] => {

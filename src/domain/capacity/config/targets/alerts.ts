@@ -13,7 +13,7 @@ import {
   type PlanLimit,
   SERVER_LIMITS,
 } from '../../ensemble/limitTable';
-import type { PlanFacts } from '../common/facts';
+import type { PlanFacts } from '../../report/plan';
 
 /** A Prometheus alert. In its PromQL, every `{` starts a selector; see `forJob`. */
 export interface Alert {
@@ -26,7 +26,7 @@ export interface Alert {
   /** PromQL that is appended to the comparison, starting with `and`. */
   readonly guard?: string | undefined;
   /** Undefined if the value isn't worth showing. */
-  readonly unit?: Unit | '%';
+  readonly unit?: Unit;
   /** How long the condition must hold. */
   readonly duration: string;
   readonly isCritical?: boolean;

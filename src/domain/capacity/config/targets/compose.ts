@@ -1,27 +1,21 @@
 import * as l10n from '@vscode/l10n';
 import { isProblems, type Result } from '../../../common/problem';
 import { listStages, voterIds } from '../../../rollout/stages';
+import type { PlanFacts } from '../../report/plan';
 import { block } from '../common/blocks';
-import { openFilesReason, memoryMiB, memoryReason, type PlanFacts } from '../common/facts';
-import type { ConfigFile } from '../common/file';
+import { memoryMiB, memoryReason, openFilesReason } from '../common/facts';
+import type { ConfigFile, TargetOptions } from '../common/file';
 import {
   countRoles,
   isStandalone,
+  membershipOf,
   type PlannedServer,
   planServers,
-  membershipOf,
 } from '../common/servers';
 import { reason, REGENERATED, yamlText } from '../common/text';
 import type { WriteResult } from '../common/writeResult';
 import { METRICS_PORT } from '../common/zooKeys';
-import {
-  containerMerge,
-  type ContainerOptions,
-  imageVariables,
-  IMAGE,
-  serversVariable,
-  variableValue,
-} from './container';
+import { containerMerge, IMAGE, imageVariables, serversVariable, variableValue } from './container';
 import { containerServers } from './containerServers';
 import { READY } from './kubernetesStatefulSet';
 import { planLine } from './zooCfg';
@@ -36,9 +30,9 @@ const MAX_CPU_SHARES = 262_144;
  */
 export function compose(
   facts: PlanFacts,
-  { planFile, name, existing }: ContainerOptions,
+  { planFile, name, existing }: TargetOptions,
 ): Result<WriteResult> {
-  const known = containerServers(PATH, existing, { list: 'settings', ids: 'services' });
+  const known = containerServers(PATH, existing.get(PATH), { list: 'settings', ids: 'services' });
   if (isProblems(known)) return known;
   const planned = planServers(facts, known);
   const to = membershipOf(new Map(planned.map((server) => [server.id, server])));

@@ -1,29 +1,20 @@
 import type { ServerRole } from '../../../common/serverLine';
-import { heapMiB, type PlanFacts } from '../common/facts';
+import type { PlanFacts } from '../../report/plan';
+import { heapMiB } from '../common/facts';
 import type { Merge } from '../common/file';
 import { indentOf } from '../common/outline';
 import { yamlText } from '../common/text';
 import {
   ADMIN_KEYS,
   type ConfigKey,
-  diskKeys,
   ensembleKeys,
-  limitKeys,
   METRICS_KEYS,
   PAUSE_MONITOR_KEY,
-  timeoutKeys,
+  sizingKeys,
   WHITELIST_KEY,
   withoutDefaults,
 } from '../common/zooKeys';
 import { jvmFlags } from './javaEnv';
-
-export interface ContainerOptions {
-  readonly planFile: string;
-  /** Name of the Compose project or the Kubernetes objects. */
-  readonly name: string;
-  /** Contents of the existing file. */
-  readonly existing: string | undefined;
-}
 
 /** The official image. Its entrypoint builds `zoo.cfg` from environment variables. */
 export const IMAGE = 'zookeeper:3.9.5';
@@ -75,18 +66,10 @@ const LISTEN: ConfigKey = { key: 'quorumListenOnAllIPs', value: 'true', reason: 
 /** Returns the environment variables shared by all servers, which excludes IDs and addresses. */
 export function imageVariables(
   facts: PlanFacts,
-  {
-    isAlone,
-    tls = [],
-  }: {
-    readonly isAlone: boolean;
-    readonly tls?: readonly ConfigKey[];
-  },
+  { isAlone, tls = [] }: { readonly isAlone: boolean; readonly tls?: readonly ConfigKey[] },
 ): Variable[] {
   const keys = withoutDefaults([
-    ...timeoutKeys(facts),
-    ...limitKeys(facts),
-    ...diskKeys(facts),
+    ...sizingKeys(facts),
     WHITELIST_KEY,
     PAUSE_MONITOR_KEY,
     ...(isAlone ? [] : ensembleKeys()),

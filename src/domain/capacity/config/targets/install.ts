@@ -1,7 +1,7 @@
 import { hostText } from '../../../common/serverLine';
 import { isIpAddress } from '../../../znodes/connection/address';
-import type { PlanFacts } from '../common/facts';
-import type { ConfigTarget } from '../common/file';
+import type { PlanFacts } from '../../report/plan';
+import type { ConfigTarget, TargetOptions } from '../common/file';
 import { DATA_DIR, LOG_DIR } from '../common/hostKeys';
 import { isStandalone, type PlannedServer, PORTS } from '../common/servers';
 import { items, markdownTable, markdownText } from '../common/text';
@@ -13,11 +13,9 @@ import { CONF_DIR } from './zooCfg';
 // Markdown instructions for a first installation: where to put the files, how to start the servers,
 // and how to verify them.
 
-export interface InstallOptions {
+export interface InstallOptions extends TargetOptions {
   /** The targets generated along with these instructions. */
   readonly targets: ReadonlySet<ConfigTarget>;
-  /** The ensemble's name. */
-  readonly name: string;
   /** Name of the dynamic config file next to `zoo.cfg`. */
   readonly dynamicFile: string | undefined;
   readonly hasTls: boolean;

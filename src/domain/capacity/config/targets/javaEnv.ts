@@ -1,7 +1,8 @@
 import { MIB } from '../../../common/numbers';
 import { regionBytesFor } from '../../ensemble/heap';
+import type { PlanFacts } from '../../report/plan';
 import { block, splitBlocks } from '../common/blocks';
-import { heapMiB, memoryReason, plannedHeapMiB, type PlanFacts } from '../common/facts';
+import { heapMiB, memoryReason, plannedHeapMiB } from '../common/facts';
 import type { ConfigFile } from '../common/file';
 import { reason } from '../common/text';
 import { maxBufferFlag } from '../common/zooKeys';

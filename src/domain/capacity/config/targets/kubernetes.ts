@@ -2,8 +2,9 @@ import * as l10n from '@vscode/l10n';
 import { isProblems, type Result } from '../../../common/problem';
 import { voterIds } from '../../../rollout/stages';
 import type { RolloutMembership } from '../../../rollout/state';
+import type { PlanFacts } from '../../report/plan';
 import { block, findGeneratedBlocks } from '../common/blocks';
-import type { PlanFacts } from '../common/facts';
+import type { TargetOptions } from '../common/file';
 import { countRoles } from '../common/servers';
 import { reason, REGENERATED } from '../common/text';
 import { tlsKeys } from '../common/tls';
@@ -11,7 +12,6 @@ import type { WriteNote, WriteResult } from '../common/writeResult';
 import type { ConfigKey } from '../common/zooKeys';
 import {
   containerMerge,
-  type ContainerOptions,
   type ContainerServer,
   imageVariables,
   serversVariable,
@@ -37,10 +37,10 @@ export const KUBERNETES_FILE = 'kubernetes.yml';
 const VOTERS = 'statefulset';
 const OBSERVERS = 'observers';
 
-interface KubernetesOptions extends ContainerOptions {
+interface KubernetesOptions extends TargetOptions {
   readonly hasTls: boolean;
   /** Defaults to the stage after that of the existing file. */
-  readonly stage?: PodStage | undefined;
+  readonly podStage?: PodStage | undefined;
 }
 
 /**
@@ -48,15 +48,16 @@ interface KubernetesOptions extends ContainerOptions {
  * PodDisruptionBudget. Voter IDs are the pod ordinal plus 1, regardless of the IDs in other files.
  */
 export function kubernetes(facts: PlanFacts, options: KubernetesOptions): Result<WriteResult> {
-  const { name, planFile, existing, hasTls } = options;
+  const { name, planFile, hasTls } = options;
   const path = KUBERNETES_FILE;
+  const existing = options.existing.get(path);
   const known = containerServers(path, existing, { list: VOTERS });
   if (isProblems(known)) return known;
   const { voters, observers } = facts.computed.shape.shape;
   const planned = podMembership(voters, observers);
   const counted = countRoles(known);
   const before = podMembership(counted.voters, counted.observers);
-  const stage = options.stage ?? nextPodStage(before, planned);
+  const stage = options.podStage ?? nextPodStage(before, planned);
   const countVoters = (membership: RolloutMembership): number => voterIds(membership).length;
   const sets = [
     { role: 'participant', name, firstId: 1, replicas: countVoters(stage.pods) },

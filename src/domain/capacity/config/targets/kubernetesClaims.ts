@@ -1,5 +1,5 @@
 import { bytes, GIB, MIB } from '../../../common/numbers';
-import type { PlanFacts } from '../common/facts';
+import type { PlanFacts } from '../../report/plan';
 import { flattenOutline, indentOf, outlineLines, parseOutline } from '../common/outline';
 import { reason } from '../common/text';
 

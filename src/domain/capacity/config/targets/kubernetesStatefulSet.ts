@@ -1,9 +1,10 @@
 import type { ServerRole } from '../../../common/serverLine';
-import { type PlanFacts, memoryMiB, memoryReason } from '../common/facts';
+import type { PlanFacts } from '../../report/plan';
+import { memoryMiB, memoryReason } from '../common/facts';
 import { reason, yamlText } from '../common/text';
 import { SECURE_PORT } from '../common/tls';
 import { METRICS_PORT } from '../common/zooKeys';
-import { type Variable, IMAGE, variableValue } from './container';
+import { IMAGE, type Variable, variableValue } from './container';
 import type { VolumeClaims } from './kubernetesClaims';
 import { labels, matchLabels, objectHeader } from './kubernetesServices';
 

@@ -1,16 +1,14 @@
 import { formatServerLine } from '../../../common/serverLine';
+import type { PlanFacts } from '../../report/plan';
 import { block } from '../common/blocks';
-import type { PlanFacts } from '../common/facts';
 import type { ConfigFile } from '../common/file';
 import { isStandalone, type PlannedServer } from '../common/servers';
 import {
   ADMIN_KEYS,
   type ConfigKey,
-  diskKeys,
   ensembleKeys,
-  limitKeys,
   PAUSE_MONITOR_KEY,
-  timeoutKeys,
+  sizingKeys,
   WHITELIST_KEY,
   withoutDefaults,
 } from '../common/zooKeys';
@@ -46,7 +44,7 @@ export const isLocalZooCfg = (text: string): boolean => text.includes(LOCAL_MARK
 
 export interface LocalOptions {
   readonly planFile: string;
-  readonly ports?: (at: number) => LocalPorts;
+  readonly ports?: ((at: number) => LocalPorts) | undefined;
 }
 
 /**
@@ -67,9 +65,7 @@ export function localEnsemble(
       text: keysText(
         [planLine(facts, planFile), ...LOCAL_HEADER],
         withoutDefaults([
-          ...timeoutKeys(facts),
-          ...limitKeys(facts),
-          ...diskKeys(facts),
+          ...sizingKeys(facts),
           WHITELIST_KEY,
           PAUSE_MONITOR_KEY,
           ...ownKeys(ports(at), isStandalone(servers)),

@@ -2,8 +2,10 @@ import { isProblems } from '../../../common/problem';
 import type { Server } from '../../../rings/placement/types';
 import { parseAddress } from '../../../znodes/connection/address';
 import { poolUse } from '../../inputs/inputFields';
+import { poolState } from '../../pool/sizing';
+import type { PlanFacts } from '../../report/plan';
 import { block } from '../common/blocks';
-import type { PlanFacts } from '../common/facts';
+import { because } from '../common/facts';
 import type { ConfigFile, PreservedPart } from '../common/file';
 import { reason } from '../common/text';
 import { poolConfig, poolProgramOf } from './pool';
@@ -30,10 +32,9 @@ export function poolFiles(
   const use = poolUse(facts.input);
   if (pool === undefined || use === undefined) return [];
   if (poolProgramOf(input.preset) === undefined) return [];
-  const { value: p999 } = findResult(facts, 'pool.response.p99.9');
-  const busy = Math.ceil(
-    findResult(facts, 'pool.hottestPerSecond').value * findResult(facts, 'pool.response.p99').value,
-  );
+  const busiest = poolState(pool.load, pool.size.survivors);
+  const busy = Math.ceil(busiest.hottest * busiest.quantile(0.99));
+  const p999 = busiest.quantile(0.999);
   const timeoutMs = Math.max(MIN_TIMEOUT_MS, input.responseGoalMs, TIMEOUT_FACTOR * 1000 * p999);
   const config = poolConfig({
     name,
@@ -46,7 +47,7 @@ export function poolFiles(
   if (isProblems(config)) return [];
   const lines = [
     reason(planLine(facts, planFile)),
-    reason(`${pool.size.servers} servers: ${findResult(facts, 'pool.servers').because}`),
+    reason(`${pool.size.servers} servers: ${because(facts, 'pool.servers')}`),
     reason(
       `Connection limit, if supported: ${pool.type.slots} slots plus ${busy} requests waiting on the busiest server (99th percentile).`,
     ),
@@ -116,9 +117,4 @@ function capLines({ input: { pool } }: PlanFacts): string[] {
     `    ${reason('no server gets more than this percentage of the mean load')}`,
     `    hash-balance-factor ${Math.max(MIN_BALANCE_FACTOR, Math.round(pool.loadCapFactor * 100))}`,
   ];
-}
-
-function findResult({ plan }: PlanFacts, name: string) {
-  const { value = 0, because = '' } = plan.results.find((result) => result.name === name) ?? {};
-  return { value, because };
 }

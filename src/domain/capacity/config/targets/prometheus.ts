@@ -2,9 +2,9 @@ import { escapeRegExp } from '../../../common/escape';
 import { hostText } from '../../../common/serverLine';
 import { LIMIT_WARNING } from '../../../findings/thresholds';
 import { SERVER_LIMITS } from '../../ensemble/limitTable';
+import type { PlanFacts } from '../../report/plan';
 import { block } from '../common/blocks';
-import type { PlanFacts } from '../common/facts';
-import type { ConfigFile, PreservedPart } from '../common/file';
+import type { ConfigFile, PreservedPart, TargetOptions } from '../common/file';
 import { DATA_DIR, LOG_DIR } from '../common/hostKeys';
 import type { PlannedServer } from '../common/servers';
 import { reason, yamlText } from '../common/text';
@@ -14,15 +14,6 @@ import { type Alert, forJob, formatBound, listAlerts } from './alerts';
 import { matchLabels, objectHeader } from './kubernetesServices';
 import { planLine } from './zooCfg';
 
-interface PrometheusOptions {
-  readonly planFile: string;
-  /** The Prometheus `job` label of the servers. */
-  readonly name: string;
-  /** The existing `zoo.cfg`, which may set other folders and another metrics port. */
-  readonly zooCfg: string | undefined;
-  readonly hasKubernetes: boolean;
-}
-
 const NODE_EXPORTER_PORT = 9100;
 /** Prometheus's default of a minute is too long for the alerts on events. */
 const SCRAPE_INTERVAL = '15s';
@@ -31,9 +22,11 @@ const SCRAPE_INTERVAL = '15s';
 export function prometheusFiles(
   facts: PlanFacts,
   servers: readonly PlannedServer[],
-  { planFile, name, zooCfg = '', hasKubernetes }: PrometheusOptions,
+  { planFile, name, existing }: TargetOptions,
+  hasKubernetes: boolean,
 ): ConfigFile[] {
-  const cfg = parseZooCfg(zooCfg);
+  // An existing zoo.cfg may set other folders and another metrics port.
+  const cfg = parseZooCfg(existing.get('zoo.cfg') ?? '');
   const file = (path: string, label: string, lines: readonly string[]): ConfigFile => ({
     path,
     text: block('hash', label, [reason(planLine(facts, planFile)), ...lines]),

@@ -7,29 +7,17 @@ import {
   voterIds,
   votesIn,
 } from '../../../rollout/stages';
-import type { RolloutServer, RolloutStep, RolloutMembership } from '../../../rollout/state';
+import type { RolloutMembership, RolloutServer, RolloutStep } from '../../../rollout/state';
 import { listSteps } from '../../../rollout/steps';
-import { type KnownServers, type PlannedServer, membershipOf } from '../common/servers';
+import { type KnownServers, membershipOf, type PlannedServer } from '../common/servers';
 import { items, markdownText, propertyText } from '../common/text';
 
-/** The difference between the existing and planned server lists. */
-export interface MembershipChange {
-  readonly before: KnownServers;
-  readonly added: readonly PlannedServer[];
-  readonly removed: readonly number[];
-}
-
-/** Compares the server lists. Returns undefined if there is no existing list or nothing changes. */
-export function membershipChange(
+/** Whether the plan adds servers to an existing list, or removes some. */
+export const changesMembership = (
   before: KnownServers,
   planned: readonly PlannedServer[],
-): MembershipChange | undefined {
-  if (before.size === 0) return undefined;
-  const added = planned.filter(({ id }) => !before.has(id));
-  const ids = new Set(planned.map(({ id }) => id));
-  const removed = [...before.keys()].filter((id) => !ids.has(id)).sort((a, b) => b - a);
-  return added.length + removed.length === 0 ? undefined : { before, added, removed };
-}
+): boolean =>
+  before.size > 0 && (before.size !== planned.length || planned.some(({ id }) => !before.has(id)));
 
 export interface RunbookOptions {
   /** The client port for servers whose line has none. Undefined if only the TLS port is open. */
@@ -63,7 +51,7 @@ export const restartInstructions = (voters: number): string[] => [
  * rollout planner's stages and order.
  */
 export function runbook(
-  { before }: MembershipChange,
+  before: KnownServers,
   planned: readonly PlannedServer[],
   { clientPort, ownAddresses = [] }: RunbookOptions,
 ): string[] {

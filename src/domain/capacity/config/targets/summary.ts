@@ -1,28 +1,26 @@
 import { hostText } from '../../../common/serverLine';
 import { describeAnswer, listAssumptions } from '../../report/answer';
+import type { PlanFacts } from '../../report/plan';
 import { describeMissedGoals } from '../../report/planText';
 import { block } from '../common/blocks';
-import type { PlanFacts } from '../common/facts';
 import type { ConfigFile } from '../common/file';
-import { keepsLogsWithData, LOG_DIR, hostSpecificAddressKeys } from '../common/hostKeys';
+import { hostSpecificAddressKeys, keepsLogsWithData, LOG_DIR } from '../common/hostKeys';
 import type { ServerList } from '../common/serverList';
 import type { PlannedServer } from '../common/servers';
-import { items, markdownText, markdownTable } from '../common/text';
+import { items, markdownTable, markdownText } from '../common/text';
 import { parseZooCfg } from '../common/zooCfgParse';
 import {
   composeInstructions,
-  kubernetesInstructions,
   type InstallOptions,
+  kubernetesInstructions,
   machineInstructions,
 } from './install';
-import { membershipChange, restartInstructions, runbook } from './runbook';
+import { changesMembership, restartInstructions, runbook } from './runbook';
 import { MINIMUM_VERSION, planLine } from './zooCfg';
 
 export interface SummaryOptions extends InstallOptions {
-  readonly planFile: string;
   /** The existing server list. */
   readonly list: ServerList;
-  readonly zooCfg: string | undefined;
   readonly hasTlsInPods: boolean;
 }
 
@@ -35,18 +33,15 @@ export function summary(
   servers: readonly PlannedServer[],
   options: SummaryOptions,
 ): ConfigFile {
-  const { planFile, list, zooCfg, name, targets, hasTlsInPods } = options;
-  const change = membershipChange(list.known, servers);
-  const how = {
-    clientPort: list.clientPort,
-    ownAddresses: hostSpecificAddressKeys(parseZooCfg(zooCfg ?? '')),
-  };
+  const { planFile, list, existing, name, targets, hasTlsInPods } = options;
+  const cfg = parseZooCfg(existing.get('zoo.cfg') ?? '');
+  const how = { clientPort: list.clientPort, ownAddresses: hostSpecificAddressKeys(cfg) };
   const part = (label: string, lines: readonly string[]) => [block('markdown', label, lines)];
   const blocks = [
     ...part('plan', [
       ...decisions(facts, planFile),
       ...(list.isFixed ? section('The server list was not changed', FIXED) : []),
-      ...(keepsLogsWithData(parseZooCfg(zooCfg ?? '')) ? LOG_FOLDER : []),
+      ...(keepsLogsWithData(cfg) ? LOG_FOLDER : []),
       '',
       ...serverTable(servers),
     ]),
@@ -59,7 +54,9 @@ export function summary(
     ...(targets.has('kubernetes')
       ? part('kubernetes', kubernetesInstructions(facts, name, hasTlsInPods))
       : []),
-    ...(change === undefined ? [] : part('runbook', runbook(change, servers, how))),
+    ...(changesMembership(list.known, servers)
+      ? part('runbook', runbook(list.known, servers, how))
+      : []),
     ...(targets.has('zoo') && !list.isFixed
       ? part('restart', restartInstructions(facts.computed.shape.shape.voters))
       : []),

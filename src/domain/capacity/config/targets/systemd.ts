@@ -1,26 +1,17 @@
+import type { PlanFacts } from '../../report/plan';
 import { block } from '../common/blocks';
-import { openFilesReason, memoryMiB, memoryReason, type PlanFacts } from '../common/facts';
-import type { ConfigFile } from '../common/file';
+import { memoryMiB, memoryReason, openFilesReason } from '../common/facts';
+import type { ConfigFile, TargetOptions } from '../common/file';
 import { folderKeys } from '../common/hostKeys';
 import { oneLine, reason, REGENERATED, withoutLineBreaks } from '../common/text';
 import { cfgValue, parseZooCfg } from '../common/zooCfgParse';
 import { CONF_DIR, planLine } from './zooCfg';
 
-export interface SystemdOptions {
-  readonly planFile: string;
-  /** The unit's name. */
-  readonly name: string;
-  /** The existing `zoo.cfg`. The unit must allow writes to the data folders that it names. */
-  readonly zooCfg?: string | undefined;
-}
-
 /** Generates a systemd unit for a ZooKeeper server installed from the tarball. */
-export function systemd(
-  facts: PlanFacts,
-  { planFile, name, zooCfg = '' }: SystemdOptions,
-): ConfigFile {
+export function systemd(facts: PlanFacts, { planFile, name, existing }: TargetOptions): ConfigFile {
   const { input } = facts;
-  const cfg = parseZooCfg(zooCfg);
+  // The unit must allow writes to the data folders that an existing zoo.cfg names.
+  const cfg = parseZooCfg(existing.get('zoo.cfg') ?? '');
   const folders = folderKeys(facts, cfg).map(
     ({ key, value }) => cfgValue(cfg, key) ?? String(value),
   );

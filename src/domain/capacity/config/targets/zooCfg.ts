@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { PlanFacts } from '../common/facts';
+import type { PlanFacts } from '../../report/plan';
 import type { ConfigFile } from '../common/file';
 import { clientPortKeys, folderKeys, PORT_KEYS } from '../common/hostKeys';
 import { isListKey, type ServerList } from '../common/serverList';
@@ -10,13 +10,13 @@ import type { WriteNote, WriteResult } from '../common/writeResult';
 import { parseZooCfg, type ZooCfg } from '../common/zooCfgParse';
 import {
   ADMIN_KEYS,
-  STANDALONE_KEY,
   type ConfigKey,
   diskKeys,
   ensembleKeys,
   limitKeys,
   METRICS_KEYS,
   PAUSE_MONITOR_KEY,
+  STANDALONE_KEY,
   timeoutKeys,
   WHITELIST_KEY,
   withoutDefaults,

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import type { PlanFacts } from '../../../capacity/config/common/facts';
 import { limitKeys, timeoutKeys } from '../../../capacity/config/common/zooKeys';
 import type { PlanLimit, PlanLimitId } from '../../../capacity/ensemble/limitTable';
+import type { PlanFacts } from '../../../capacity/report/plan';
 import { groupBy } from '../../../common/groupBy';
 import { bytes, MIB, short, significant, valueText } from '../../../common/numbers';
 import type { RuleFinding, RuleGap, RuleOutcome } from '../../../findings/rule';
-import { estimateFsyncMs, type EnsembleActivity } from '../../monitoring/activity';
+import { type EnsembleActivity, estimateFsyncMs } from '../../monitoring/activity';
 import { modelEnsemble } from '../../monitoring/ensembleModel';
 import { hasAllMembers } from '../../monitoring/ensembleSample';
 import type { ServerDetails, ServerObservations } from '../../monitoring/observations';

@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { UserError } from '../../../../base/userError';
-import { type PlanDocument, parsePlan } from '../../../../domain/capacity/plan/document';
+import { parsePlan, type PlanDocument } from '../../../../domain/capacity/plan/document';
+import type { InputChange } from '../../../../domain/capacity/plan/edit';
 import { parseFieldPath } from '../../../../domain/capacity/plan/paths';
 import { isProblems } from '../../../../domain/common/problem';
 import { PLAN_EDITOR } from '../../../shared/host/contributions';
@@ -44,11 +45,18 @@ export async function applyMeasured(
   inputs: readonly MeasuredInput[],
 ): Promise<void> {
   await showPlan(uri);
-  const document = await vscode.workspace.openTextDocument(uri);
-  const edit = createInputEdit(
-    document,
+  await applyInputs(
+    await vscode.workspace.openTextDocument(uri),
     inputs.map(({ field, ...rest }) => ({ path: parseFieldPath(field), ...rest })),
   );
+}
+
+/** Enters measured values in a plan, as one undo step. */
+export async function applyInputs(
+  document: vscode.TextDocument,
+  changes: readonly InputChange[],
+): Promise<void> {
+  const edit = createInputEdit(document, changes);
   if (edit && !(await vscode.workspace.applyEdit(edit))) {
     throw new UserError(l10n.t('The measured values could not be applied to the plan.'));
   }

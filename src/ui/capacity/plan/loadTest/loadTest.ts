@@ -9,14 +9,13 @@ import { findLoadRefusal } from '../../../../domain/znodes/connection/loadRefusa
 import { describeLeftovers, findLeftovers } from '../../../../services/capacity/loadTest/runLoad';
 import { executeLoadTest } from '../../../../services/capacity/loadTest/start';
 import { UsageStore } from '../../../../services/health/limits/usageStore';
-import { createInputEdit } from '../../../shared/host/planEdit';
 import { chooseSession } from '../../../shared/prompts/chooseSession';
 import { withProgressNotification } from '../../../shared/prompts/progress';
 import type { Services } from '../../../shared/services';
 import { findPlanUri } from '../../../shared/znodes/planUri';
 import { getConnectionId } from '../../../shared/znodes/znodeLocation';
 import { requireSession } from '../../../shared/znodes/znodeSelection';
-import { readPlanText, showPlan } from '../live/planDocument';
+import { applyInputs, readPlanText, showPlan } from '../live/planDocument';
 
 const SECONDS = 20;
 const VALUE_BYTES = { usual: 1000, max: 100_000 };
@@ -92,10 +91,7 @@ export async function loadTest(services: Services, target: unknown): Promise<voi
   if (!plan) return;
   const document = await vscode.workspace.openTextDocument(plan);
   const { isDirty } = document;
-  const edit = createInputEdit(document, throughputInputs(throughput));
-  if (edit && !(await vscode.workspace.applyEdit(edit))) {
-    throw new UserError(l10n.t('The measured values could not be applied to the plan.'));
-  }
+  await applyInputs(document, throughputInputs(throughput));
   if (!isDirty) await document.save();
   await showPlan(plan);
 }

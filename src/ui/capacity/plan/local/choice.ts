@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../../../base/userError';
+import { isProblems, joinMessages, type Result } from '../../../../domain/common/problem';
 import type { CommandLine, LocalInstallation } from '../../../../services/capacity/local/programs';
 import type { PickItem } from '../../../shared/prompts/prompter';
 import type { Services } from '../../../shared/services';
-import type { LocalServer, SetupProblem } from './setup';
+import type { LocalServer } from './setup';
 
 /** A server process to run in a terminal. */
 export interface LocalProcess extends CommandLine {
@@ -13,16 +14,11 @@ export interface LocalProcess extends CommandLine {
   readonly ensemble: string;
 }
 
-/** A set of config files for a local ensemble. */
-export type LocalSetup =
-  | { readonly kind: 'servers'; readonly folder: string; readonly servers: readonly LocalServer[] }
-  /** None of the servers will be started, because `file` has a problem. */
-  | {
-      readonly kind: 'refused';
-      readonly folder: string;
-      readonly file: string;
-      readonly problem: SetupProblem;
-    };
+/** A set of config files for a local ensemble. If any has a problem, none of the servers is started. */
+export interface LocalSetup {
+  readonly folder: string;
+  readonly servers: Result<readonly LocalServer[]>;
+}
 
 export interface ChoiceContext extends Pick<Services, 'ui'> {
   readonly setups: readonly LocalSetup[];
@@ -54,42 +50,16 @@ export async function chooseLaunches(context: ChoiceContext): Promise<ServerLaun
   return choice();
 }
 
-function buildItems(setup: LocalSetup, context: ChoiceContext): Choice[] {
-  switch (setup.kind) {
-    case 'servers':
-      return serverItems(setup, context);
-    case 'refused': {
-      const label = l10n.t('Servers in {0}', context.shown(setup.folder));
-      const value = () =>
-        Promise.reject(
-          new UserError(describeSetupProblem(context.shown(setup.file), setup.problem)),
-        );
-      return [{ label, icon: 'server-process', value }];
-    }
-  }
-}
-
-/** Explains why the config file `name` is not run. */
-export function describeSetupProblem(name: string, problem: SetupProblem): string {
-  switch (problem) {
-    case 'notLoopback':
-      return l10n.t('{0} was not started: not all of its ports are on 127.0.0.1.', name);
-    case 'dataElsewhere':
-      return l10n.t('{0} was not started: its data is not in a folder next to it.', name);
-    case 'noPort':
-      return l10n.t('{0} was not started: it does not specify a client port.', name);
-  }
-}
-
-function serverItems(
-  setup: Extract<LocalSetup, { kind: 'servers' }>,
-  context: ChoiceContext,
-): Choice[] {
+function buildItems({ folder, servers }: LocalSetup, context: ChoiceContext): Choice[] {
   const { ui, installations, shown, installationAt } = context;
-  const label = l10n.t('Servers in {0}', shown(setup.folder));
-  const numbers = setup.servers.map(({ port }) => port).join(', ');
+  const label = l10n.t('Servers in {0}', shown(folder));
+  if (isProblems(servers)) {
+    const value = () => Promise.reject(new UserError(joinMessages(servers)));
+    return [{ label, icon: 'server-process', value }];
+  }
+  const numbers = servers.map(({ port }) => port).join(', ');
   const launchWith = (installation: LocalInstallation): Promise<ServerLaunch[]> =>
-    Promise.resolve(setup.servers.map((server) => toLaunch(server, setup.folder, installation)));
+    Promise.resolve(servers.map((server) => toLaunch(server, folder, installation)));
   const other = async (): Promise<ServerLaunch[]> => {
     const title = l10n.t('Start Local Ensemble');
     const path = await ui.pickFile({ title, action: l10n.t('Use This zkServer.sh') });

@@ -1,10 +1,10 @@
 import { dirname, join } from 'node:path';
 import * as vscode from 'vscode';
 import { groupBy } from '../../../../domain/common/groupBy';
-import { isProblems } from '../../../../domain/common/problem';
+import { isProblems, type Problem, type Result } from '../../../../domain/common/problem';
 import { checkWorkspacePath } from '../../../shared/host/workspaceFiles';
 import type { LocalSetup } from './choice';
-import { currentServers, parseLocalServer, type ServerResult } from './setup';
+import { currentServers, dataElsewhere, type LocalServer, parseLocalServer } from './setup';
 
 const MAX_FILES = 100;
 const MAX_BYTES = 1_000_000;
@@ -16,23 +16,21 @@ export async function findSetups(folder: vscode.WorkspaceFolder): Promise<LocalS
   const byFolder = groupBy(await Promise.all(read), ({ file }) => dirname(dirname(file)));
   return [...byFolder].map(([parent, found]) => {
     // If any server's config is rejected, reject the whole ensemble.
-    for (const { file, server } of found) {
-      if (isProblems(server))
-        return { kind: 'refused', folder: parent, file, problem: server[0].code };
-    }
-    const servers = found.flatMap(({ server }) => (isProblems(server) ? [] : [server]));
-    return { kind: 'servers', folder: parent, servers: currentServers(servers) };
+    const all = found.map(({ server }) => server);
+    const problems = all.find((server): server is Problem[] => isProblems(server));
+    return { folder: parent, servers: problems ?? currentServers(all as LocalServer[]) };
   });
 }
 
 /** Reads a server's `zoo.cfg` and `myid`, and checks that it is safe to run on this machine. */
-export async function loadServer(file: string): Promise<ServerResult> {
+export async function loadServer(file: string): Promise<Result<LocalServer>> {
+  const name = vscode.workspace.asRelativePath(file);
   const folder = dirname(file);
   const id = (await readText(join(folder, 'data', 'myid'))).trim();
-  const server = parseLocalServer(await readText(file), folder, id);
+  const server = parseLocalServer(await readText(file), folder, id, name);
   if (isProblems(server)) return server;
   const places = await Promise.all(server.dataDirs.map((path) => checkWorkspacePath(folder, path)));
-  return places.includes('outside') ? [{ code: 'dataElsewhere' }] : server;
+  return places.includes('outside') ? dataElsewhere(name) : server;
 }
 
 /** Finds files by glob, skipping symlinks that point outside the folder. */

@@ -3,10 +3,10 @@ import { setTimeout } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { UserError } from '../../../../base/userError';
-import { isProblems } from '../../../../domain/common/problem';
+import { isProblems, joinMessages } from '../../../../domain/common/problem';
 import type { RolloutDriver } from '../../../../services/operations/rollout/driver';
 import { WorkspaceFolder } from '../planFiles';
-import { describeSetupProblem, type ServerLaunch, toLaunch } from './choice';
+import { type ServerLaunch, toLaunch } from './choice';
 import { loadServer } from './findSetups';
 import { rejectOnExit } from './startLocal';
 import { run, running } from './tasks';
@@ -32,10 +32,7 @@ export function localDriver(first: ServerLaunch): RolloutDriver {
       if (change?.zooCfg !== undefined) await install(folder, id, change.zooCfg);
       // The files may have changed since the ensemble was started.
       const server = await loadServer(join(folder, 'zoo.cfg'));
-      if (isProblems(server)) {
-        const name = vscode.workspace.asRelativePath(join(folder, 'zoo.cfg'));
-        throw new UserError(describeSetupProblem(name, server[0].code));
-      }
+      if (isProblems(server)) throw new UserError(joinMessages(server));
       await task?.end();
       const { process } = toLaunch(server, ensemble, first.installation);
       await Promise.race([rejectOnExit(process, { run }), setTimeout(EARLY_EXIT_MS)]);

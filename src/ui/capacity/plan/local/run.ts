@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { UserError } from '../../../../base/userError';
-import { planFacts } from '../../../../domain/capacity/config/common/facts';
 import { planName } from '../../../../domain/capacity/config/common/names';
 import { configChanges } from '../../../../domain/capacity/config/configChanges';
+import { planFacts } from '../../../../domain/capacity/report/plan';
 import { inEnglish } from '../../../../domain/common/language';
 import { isProblems, joinMessages } from '../../../../domain/common/problem';
 import {
@@ -11,8 +11,8 @@ import {
   idFromName,
 } from '../../../../domain/znodes/connection/connection';
 import {
-  installationFromScript,
   findInstallations,
+  installationFromScript,
 } from '../../../../services/capacity/local/programs';
 import { queryLocalStatus } from '../../../../services/capacity/local/serverStatus';
 import { Commands, PlanCommands } from '../../../shared/host/contributions';
@@ -86,7 +86,7 @@ export async function runLocalEnsemble(
   };
   const afterApply = async (): Promise<void> => {
     const now = (await findAll()).find((setup) => setup.folder === folder);
-    if (now?.kind !== 'servers') return;
+    if (!now || isProblems(now.servers)) return;
     // A new connect string closes the connection.
     const { connectionId } = await publish(now.servers);
     await vscode.commands.executeCommand(Commands.connectionConnect, { connectionId });

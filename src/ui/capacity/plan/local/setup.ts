@@ -1,10 +1,11 @@
+import * as l10n from '@vscode/l10n';
 import { relativeFolder } from '../../../../domain/capacity/config/common/inside';
 import {
   cfgNumber,
   parseZooCfg,
   type ZooCfg,
 } from '../../../../domain/capacity/config/common/zooCfgParse';
-import type { Result } from '../../../../domain/common/problem';
+import { problem, type Problem, type Result } from '../../../../domain/common/problem';
 import {
   addressesOf,
   readServerEntry,
@@ -22,27 +23,40 @@ export interface LocalServer {
   readonly members: readonly ServerEntry[];
 }
 
-/** Why a config is unsafe or too incomplete to run locally. */
-export type SetupProblem = 'notLoopback' | 'noPort' | 'dataElsewhere';
-
-export type ServerResult = Result<LocalServer, [{ readonly code: SetupProblem }]>;
-
 const LOOPBACK = /^(127\.0\.0\.1|localhost|::1)$/;
 
 /**
  * Parses and validates a server's `zoo.cfg`. `id` is the content of its `myid` file, or empty if
- * there is none.
+ * there is none. `name` stands for the file in messages.
  */
-export function parseLocalServer(text: string, folder: string, id: string): ServerResult {
+export function parseLocalServer(
+  text: string,
+  folder: string,
+  id: string,
+  name = folder,
+): Result<LocalServer> {
   const cfg = parseZooCfg(text);
-  if (!isLoopbackOnly(cfg)) return [{ code: 'notLoopback' }];
+  if (!isLoopbackOnly(cfg)) {
+    const message = l10n.t('{0} was not started: not all of its ports are on 127.0.0.1.', name);
+    return [problem('notLoopback', '', message)];
+  }
   const dataDirs = ['dataDir', 'dataLogDir'].flatMap((key) => getValues(cfg, key));
-  if (dataDirs.length === 0 || !dataDirs.every(relativeFolder)) return [{ code: 'dataElsewhere' }];
+  if (dataDirs.length === 0 || !dataDirs.every(relativeFolder)) return dataElsewhere(name);
   const members = parseServerEntries([...cfg.values].map(([key, { value }]) => [key, value]));
   const own = members.find((member) => String(member.id) === id);
   const port = own?.line.clientPort ?? cfgNumber(cfg, 'clientPort');
-  return typeof port === 'number' ? { folder, id, port, dataDirs, members } : [{ code: 'noPort' }];
+  if (port !== undefined) return { folder, id, port, dataDirs, members };
+  const message = l10n.t('{0} was not started: it does not specify a client port.', name);
+  return [problem('noPort', '', message)];
 }
+
+export const dataElsewhere = (name: string): Problem[] => [
+  problem(
+    'dataElsewhere',
+    '',
+    l10n.t('{0} was not started: its data is not in a folder next to it.', name),
+  ),
+];
 
 /** Extracts the valid `server.N` entries from config key-value pairs. */
 export const parseServerEntries = (pairs: Iterable<readonly [string, string]>): ServerEntry[] =>

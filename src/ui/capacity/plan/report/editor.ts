@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { UserError } from '../../../../base/userError';
-import { modelPage } from '../../../../domain/capacity/report/modelPages';
+import { modelPage } from '../../../../domain/capacity/modelPages';
 import type { FromReportPage, ReportAction, ReportSnapshot } from '../../../../protocol/report';
 import { reportError } from '../../../shared/host/commands';
 import { Commands, PlanCommands } from '../../../shared/host/contributions';
@@ -30,7 +30,7 @@ export class PlanEditor {
   ) {
     this.host = new WebviewHost(panel, context, {
       page: 'plan',
-      title: this.name,
+      title: document.uri.path.split('/').at(-1) ?? '',
       onMessage: (message) => this.enqueue(() => this.receive(message)),
     });
     this.host.own(
@@ -45,10 +45,6 @@ export class PlanEditor {
     this.edits = this.edits
       .then(task)
       .catch((error: unknown) => reportError('plan', error, this.context.log));
-  }
-
-  private get name(): string {
-    return this.document.uri.path.split('/').at(-1) ?? '';
   }
 
   private async receive(message: FromReportPage): Promise<void> {
@@ -90,11 +86,6 @@ export class PlanEditor {
 
   private post(): void {
     if (!this.host.isReady) return;
-    const snapshot: ReportSnapshot = {
-      type: 'snapshot',
-      file: this.name,
-      text: this.document.getText(),
-    };
-    this.host.post(snapshot);
+    this.host.post({ type: 'snapshot', text: this.document.getText() });
   }
 }

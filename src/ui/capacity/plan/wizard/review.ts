@@ -15,10 +15,11 @@ import { USE_NAMES } from '../../../../domain/capacity/report/inputs/uses';
 import { describeNearest } from '../../../../domain/capacity/report/nearestText';
 import { formatGoalValues } from '../../../../domain/capacity/report/resultText';
 import type { ReportNearest } from '../../../../domain/capacity/report/types';
+import { wrapLine } from '../../../../domain/common/columns';
 import { isProblems, type Problem } from '../../../../domain/common/problem';
 import { type PickItem, type PromptHeader, WentBack } from '../../../shared/prompts/prompter';
 import { askInput, useQuestion } from './askInput';
-import { askedLeaves, storeAnswer, type PlanWizard, readInputs, addWorkload } from './draft';
+import { addWorkload, askedLeaves, type PlanWizard, readInputs, storeAnswer } from './draft';
 import { askFileName } from './fileName';
 
 type Choice = 'create' | 'use' | 'file' | Leaf | ReportNearest;
@@ -148,25 +149,13 @@ function choiceAt(where: string): Choice {
 
 /** Maximum line length. A quick pick is at most about 600 px wide and truncates longer lines. */
 const MAX_LINE_LENGTH = 74;
-/**
- * An unbreakable unit for line wrapping: a word, or a Chinese character with its trailing
- * punctuation.
- */
-const PIECE = /\S[^\s\p{Script=Han}]*\s*/gu;
-/** Double-width characters. */
-const WIDE = /[\u3000-\uffef]/g;
 
 /** Wraps text into quick pick rows of two lines each. Returns no rows for empty text. */
 export function wrapIntoRows(text: string): { readonly label: string; readonly detail?: string }[] {
-  const lines = (text.match(PIECE) ?? []).reduce<string[]>((before, piece) => {
-    const longer = (before.at(-1) ?? '') + piece;
-    const fits = longer.trimEnd().replace(WIDE, '  ').length <= MAX_LINE_LENGTH;
-    return fits ? [...before.slice(0, -1), longer] : [...before, piece];
-  }, []);
-  return lines.flatMap((line, at) => {
+  const lines = text === '' ? [] : wrapLine(text, 0, MAX_LINE_LENGTH).split('\n');
+  return lines.flatMap((label, at) => {
     if (at % 2 === 1) return [];
-    const label = line.trimEnd();
-    const detail = lines[at + 1]?.trimEnd();
+    const detail = lines[at + 1];
     return [{ label, ...(detail !== undefined && { detail }) }];
   });
 }

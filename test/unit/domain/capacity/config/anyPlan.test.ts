@@ -1,9 +1,9 @@
 import { assert, constantFrom, integer, property, record, string } from 'fast-check';
 import { expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { planFacts } from '../../../../../src/domain/capacity/config/common/facts';
 import { lintZooCfg } from '../../../../../src/domain/capacity/config/lint/lint';
 import { computeFileChanges } from '../../../../../src/domain/capacity/config/merge/changes';
+import { planFacts } from '../../../../../src/domain/capacity/report/plan';
 import { isProblems } from '../../../../../src/domain/common/problem';
 import { effort } from '../../../../tools/long';
 import { anyCharacter } from '../../../anyCharacter';

@@ -1,4 +1,3 @@
-import { planFacts, type PlanFacts } from '../../../../../src/domain/capacity/config/common/facts';
 import {
   type ConfigFile,
   type ConfigTarget,
@@ -8,6 +7,7 @@ import type { WriteResult } from '../../../../../src/domain/capacity/config/comm
 import { merge } from '../../../../../src/domain/capacity/config/merge/merge';
 import { configFiles, type WriteOptions } from '../../../../../src/domain/capacity/config/write';
 import type { EnsembleInput } from '../../../../../src/domain/capacity/inputs/inputFields';
+import { planFacts, type PlanFacts } from '../../../../../src/domain/capacity/report/plan';
 import { isProblems } from '../../../../../src/domain/common/problem';
 import { sample, type SAMPLES } from '../plan/planSupport';
 

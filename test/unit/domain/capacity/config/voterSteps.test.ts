@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { PlanFacts } from '../../../../../src/domain/capacity/config/common/facts';
 import type { ConfigTarget } from '../../../../../src/domain/capacity/config/common/file';
 import type { WriteNote } from '../../../../../src/domain/capacity/config/common/writeResult';
 import { configChanges } from '../../../../../src/domain/capacity/config/configChanges';
 import { configFiles } from '../../../../../src/domain/capacity/config/write';
+import type { PlanFacts } from '../../../../../src/domain/capacity/report/plan';
 import { isProblems } from '../../../../../src/domain/common/problem';
 import { findFile, generateFiles, sampleFacts } from './configSupport';
 

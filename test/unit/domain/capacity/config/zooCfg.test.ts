@@ -1,6 +1,5 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { planFacts } from '../../../../../src/domain/capacity/config/common/facts';
 import type { ConfigTarget } from '../../../../../src/domain/capacity/config/common/file';
 import { isName, nameFrom } from '../../../../../src/domain/capacity/config/common/names';
 import {
@@ -8,6 +7,7 @@ import {
   parseZooCfg,
 } from '../../../../../src/domain/capacity/config/common/zooCfgParse';
 import { readPlan } from '../../../../../src/domain/capacity/plan/document';
+import { planFacts } from '../../../../../src/domain/capacity/report/plan';
 import { WHITELIST } from '../../../../../src/services/health/monitor/refusal';
 import { solved } from '../ensemble/ensembleSupport';
 import { findFile, generateFiles, mergedText, sampleFacts } from './configSupport';

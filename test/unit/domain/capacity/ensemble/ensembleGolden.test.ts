@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import {
-  YEAR_MINUTES,
   withCommonCause,
+  YEAR_MINUTES,
   zonesUnavailability,
 } from '../../../../../src/domain/capacity/ensemble/availability';
 import { estimateElections } from '../../../../../src/domain/capacity/ensemble/elections';

@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { reviewLayout } from '../../../../../src/domain/capacity/ensemble/layoutNotes';
 import { planLayout } from '../../../../../src/domain/capacity/ensemble/layoutPlan';
 import {
-  evenLayout,
-  evaluateLayout,
   enumerateLayouts,
+  evaluateLayout,
+  evenLayout,
 } from '../../../../../src/domain/capacity/ensemble/layouts';
 import { isProblems } from '../../../../../src/domain/common/problem';
 import { MAX_VOTERS } from '../../../../../src/domain/common/quorum';
@@ -45,15 +45,7 @@ describe('layouts', () => {
 describe('layout advice', () => {
   test.each([
     [[1], ['noFaultTolerance']],
-    [
-      [1, 1],
-      ['noFaultTolerance', 'twoZones'],
-    ],
     [[1, 1, 1], []],
-    [
-      [2, 2],
-      ['evenVoters', 'twoZones', 'tooManyVoters'],
-    ],
     [
       [3, 2],
       ['twoZones', 'tooManyVoters'],
@@ -63,23 +55,9 @@ describe('layout advice', () => {
       ['zoneHoldsMajority', 'tooManyVoters'],
     ],
     [[2, 2, 1], []],
-    [
-      [2, 2, 2],
-      ['evenVoters', 'tooManyVoters'],
-    ],
-    [
-      [3, 3, 1],
-      ['unevenZones', 'tooManyVoters'],
-    ],
     [[3, 2, 2], []],
   ])('layout %j gets the notes %j', (layout, expected) => {
     expect(codes(layout)).toEqual(expected);
-  });
-
-  test('suggests a better layout and compares its downtime', () => {
-    const [uneven] = reviewLayout([3, 3, 1], RATES);
-    expect(uneven?.message).toContain('3, 2, 2');
-    expect(uneven?.message).toContain('1.45 minutes a year instead of 2.49');
   });
 });
 

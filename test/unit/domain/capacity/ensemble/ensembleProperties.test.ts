@@ -11,8 +11,8 @@ import {
   quantile,
 } from '../../../../../src/domain/capacity/ensemble/orderStatistic';
 import {
-  solveGroupCommit,
   type GroupCommitInput,
+  solveGroupCommit,
 } from '../../../../../src/domain/capacity/ensemble/writeLatency';
 import { DEFAULT_COSTS } from '../../../../../src/domain/capacity/inputs/hardware/presets';
 import {

@@ -1,13 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type PlanFacts, planFacts } from '../../../../../src/domain/capacity/config/common/facts';
 import type { PlanInput } from '../../../../../src/domain/capacity/inputs/inputFields';
 import {
   parsePlan,
-  readPlan,
   type PlanDocument,
+  readPlan,
 } from '../../../../../src/domain/capacity/plan/document';
-import type { Plan } from '../../../../../src/domain/capacity/report/plan';
+import {
+  type Plan,
+  type PlanFacts,
+  planFacts,
+} from '../../../../../src/domain/capacity/report/plan';
 import { isProblems, type Problem } from '../../../../../src/domain/common/problem';
 
 export const SAMPLES = ['cache', 'metadata', 'queue', 'database'] as const;

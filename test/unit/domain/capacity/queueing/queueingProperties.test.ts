@@ -4,7 +4,6 @@ import {
   solveExactMva,
   solveSchweitzerMva,
 } from '../../../../../src/domain/capacity/queueing/closedNetwork';
-import { approximateMgc } from '../../../../../src/domain/capacity/queueing/mgc';
 import { erlangC, solveMmc } from '../../../../../src/domain/capacity/queueing/mmc';
 import { supermarketResponse } from '../../../../../src/domain/capacity/queueing/supermarket';
 import { harmonic, zipfPopularity } from '../../../../../src/domain/capacity/queueing/zipf';
@@ -59,7 +58,7 @@ describe('open queues', () => {
     );
   });
 
-  it('M/G/c and M/M/c reduce to their special cases', () => {
+  it('M/M/c reduces to M/M/1', () => {
     fc.assert(
       fc.property(load, ({ lambda, mu, servers }) => {
         const rate = lambda / servers; // stable with one server
@@ -67,10 +66,6 @@ describe('open queues', () => {
         close(single.wait + 1 / mu, 1 / (mu - rate));
         close(single.waitProbability, rate / mu);
         close(single.responseTail(1 / mu), Math.exp(-(mu - rate) / mu));
-        const general = { lambda: rate, mu, servers: 1, serviceScv: 1 };
-        close(approximateMgc(general).wait, single.wait);
-        const many = solveMmc({ lambda, mu, servers });
-        close(approximateMgc({ lambda, mu, servers, serviceScv: 1 }).wait, many.wait);
         close(erlangC(1, rate / mu), rate / mu);
       }),
     );

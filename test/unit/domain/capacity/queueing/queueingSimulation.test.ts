@@ -1,7 +1,7 @@
 /** Compares exact models with a few fixed-seed simulations each, using 99% confidence intervals. */
 
 import { describe, expect, it } from 'vitest';
-import { approximateMgc } from '../../../../../src/domain/capacity/queueing/mgc';
+import { mgcWaitQuantile } from '../../../../../src/domain/capacity/queueing/mgc';
 import { solveMmc } from '../../../../../src/domain/capacity/queueing/mmc';
 import { supermarketResponse } from '../../../../../src/domain/capacity/queueing/supermarket';
 import { harmonic } from '../../../../../src/domain/capacity/queueing/zipf';
@@ -72,30 +72,11 @@ describe('queue simulation', () => {
 });
 
 describe('approximations vs. simulations', () => {
-  const loads = [
-    [10, 0.8, 0.25],
-    [2, 0.8, 0],
-    [5, 0.5, 0],
-    [5, 0.8, 0.25],
-    [10, 0.8, 0],
-  ] as const;
-  it.each(loads.slice(0, effort(2, 5)))(
-    'the M/G/c mean wait is within 5 percent of the simulated interval: c = %d, ρ = %d, Cs² = %d',
-    (servers, rho, serviceScv) => {
-      const load = { lambda: rho * servers, mu: 1, servers, serviceScv };
-      const { wait } = approximateMgc(load);
-      const run = simulateQueue(load, { customers: 300_000 }).wait;
-      expect(wait).toBeGreaterThan(run.low * 0.95);
-      expect(wait).toBeLessThan(run.high * 1.05);
-      expect(run.high - run.low).toBeLessThan(0.25 * run.value);
-    },
-  );
-
   it('the M/G/c p99 wait is within 20% of the simulated interval', () => {
     for (const serviceScv of [0.25, 4]) {
       const load = { lambda: 9, mu: 1, servers: 10, serviceScv };
       const estimate = simulateQueue(load, { customers: 100_000 }).waitQuantile(0.99);
-      const approximate = approximateMgc(load).waitQuantile(0.99);
+      const approximate = mgcWaitQuantile(load, 0.99);
       expect(approximate).toBeGreaterThan(estimate.low * 0.8);
       expect(approximate).toBeLessThan(estimate.high * 1.2);
     }

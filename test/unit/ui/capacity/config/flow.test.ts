@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { PlanFacts } from '../../../../../src/domain/capacity/config/common/facts';
 import type { FileChange } from '../../../../../src/domain/capacity/config/merge/changes';
+import type { PlanFacts } from '../../../../../src/domain/capacity/report/plan';
 import { writeConfigFiles } from '../../../../../src/ui/capacity/config/flow';
-import type { TargetChoice, ConfigFolder } from '../../../../../src/ui/capacity/config/questions';
-import { ScriptedUser, type Answer } from '../../../../fakes/scriptedUser';
+import type { ConfigFolder, TargetChoice } from '../../../../../src/ui/capacity/config/questions';
+import { type Answer, ScriptedUser } from '../../../../fakes/scriptedUser';
 import { sampleFacts } from '../../../domain/capacity/config/configSupport';
 import { factsOf, inputOf } from '../../../domain/capacity/plan/planSupport';
 

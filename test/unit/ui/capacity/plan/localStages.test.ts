@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { planFacts } from '../../../../../src/domain/capacity/config/common/facts';
 import { planServers } from '../../../../../src/domain/capacity/config/common/servers';
 import {
   isLocalZooCfg,
   localEnsemble,
 } from '../../../../../src/domain/capacity/config/targets/local';
 import { parsePlan } from '../../../../../src/domain/capacity/plan/document';
+import { planFacts } from '../../../../../src/domain/capacity/report/plan';
 import { isProblems } from '../../../../../src/domain/common/problem';
 import { buildLocalZooCfg } from '../../../../../src/domain/operations/apply/localZooCfg';
 import { collectLines } from '../../../../../src/domain/operations/apply/members';

@@ -2,9 +2,10 @@ import { chmod, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { Problem } from '../../../../../src/domain/common/problem';
 import {
-  installationFromScript,
   findInstallations,
+  installationFromScript,
 } from '../../../../../src/services/capacity/local/programs';
 import {
   countEnsembleMembers,
@@ -81,7 +82,7 @@ describe('local server configs', () => {
     ['an escaped second AdminServer', `\\ admin.enableServer=true\n${ALONE}`],
     ['a port for TLS on all addresses', MEMBER.replace(':21811', ':21811;21911')],
   ])('rejects a config with %s', (_, text) => {
-    expect(parseLocalServer(text, '/w', '1')).toEqual([{ code: 'notLoopback' }]);
+    expect(parseLocalServer(text, '/w', '1')).toMatchObject([{ code: 'notLoopback' }]);
   });
 
   it('includes only listed members, not servers that were removed', () => {
@@ -94,16 +95,16 @@ describe('local server configs', () => {
   });
 
   it('rejects a config without a client port', () => {
-    expect(parseLocalServer(MEMBER, '/w', '7')).toEqual([{ code: 'noPort' }]);
+    expect(parseLocalServer(MEMBER, '/w', '7')).toMatchObject([{ code: 'noPort' }]);
   });
 
   it.each(['/var/lib/zookeeper', '../data', '~/data', 'C:\\\\data', '.', ''])(
     'rejects a config with its data in %j',
     (path) => {
       const text = ALONE.replace('dataDir=data', `dataDir=${path}`);
-      expect(parseLocalServer(text, '/w', '')).toEqual([{ code: 'dataElsewhere' }]);
+      expect(parseLocalServer(text, '/w', '')).toMatchObject([{ code: 'dataElsewhere' }]);
       const log = `${ALONE}\ndataLogDir=${path}`;
-      expect(parseLocalServer(log, '/w', '')).toEqual([{ code: 'dataElsewhere' }]);
+      expect(parseLocalServer(log, '/w', '')).toMatchObject([{ code: 'dataElsewhere' }]);
     },
   );
 });
@@ -156,7 +157,6 @@ describe('multi-server ensembles', () => {
 
 describe('starting a local ensemble', () => {
   const setup: LocalSetup = {
-    kind: 'servers',
     folder: '/w/local',
     servers: ['1', '2', '3'].map((id) => serverWith(id, 1, 2, 3)),
   };
@@ -223,7 +223,10 @@ describe('starting a local ensemble', () => {
 
   it('explains why a config file was rejected', async () => {
     const file = '/w/local/server.1/zoo.cfg';
-    const refused = { kind: 'refused', folder: '/w/local', file, problem: 'notLoopback' } as const;
+    const refused = {
+      folder: '/w/local',
+      servers: parseLocalServer('clientPort=1', '/w', '', file) as Problem[],
+    };
     const servers = run([{ pick: 'Servers in /w/local' }], { setups: [refused] });
     await expect(servers.outcome).rejects.toThrow(
       `${file} was not started: not all of its ports are on 127.0.0.1.`,

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parsePlan } from '../../../../../src/domain/capacity/plan/document';
-import { changeInputs, type InputChange } from '../../../../../src/domain/capacity/plan/edit';
+import { changeInputs } from '../../../../../src/domain/capacity/plan/edit';
 import {
   fieldAt,
   listLeaves,
@@ -17,10 +17,6 @@ import { buildReport } from '../../../../../src/domain/capacity/report/report';
 import { isProblems } from '../../../../../src/domain/common/problem';
 import { planned, sample, SAMPLES, sampleText } from '../../../domain/capacity/plan/planSupport';
 
-const apply = (text: string, changes: readonly InputChange[]): string => {
-  const change = changeInputs(text, changes);
-  return change ? text.slice(0, change.from) + change.text + text.slice(change.to) : text;
-};
 const SOLR = JSON.stringify({
   version: 2,
   uses: { solr: { nodes: 6, collections: 20, shards: 2, replicas: 2 } },
@@ -32,21 +28,21 @@ describe('editing a plan', () => {
 
   it('changes one input and preserves the surrounding formatting', () => {
     const text = '{\r\n\t"title":   "mine",\r\n\t"version": 2,\r\n\t"ensemble": {}\r\n}\r\n';
-    const measured = apply(text, [FSYNC]);
+    const measured = changeInputs(text, [FSYNC]);
     expect(measured).toContain('"title":   "mine"');
     expect(measured).not.toMatch(/[^\r]\n/);
     expect(parsePlan(measured)).toMatchObject({
       input: { ensemble: { fsyncMs: 0.4 } },
       measured: { 'ensemble.fsyncMs': 'mean over 30 s' },
     });
-    const typed = apply(measured, [{ path: FSYNC.path, value: 2 }]);
+    const typed = changeInputs(measured, [{ path: FSYNC.path, value: 2 }]);
     expect(parsePlan(typed)).toMatchObject({ input: { ensemble: { fsyncMs: 2 } }, measured: {} });
-    expect(changeInputs(typed, [{ path: FSYNC.path, value: 2 }])).toBeUndefined();
+    expect(changeInputs(typed, [{ path: FSYNC.path, value: 2 }])).toBe(typed);
   });
 
   it('changes an input even if a string value is "measured"', () => {
     const text = '{ "version": 2, "title": "measured", "ensemble": { "zones": 5 } }';
-    const changed = apply(text, [{ path: parseFieldPath('ensemble.zones'), value: 3 }]);
+    const changed = changeInputs(text, [{ path: parseFieldPath('ensemble.zones'), value: 3 }]);
     expect(changed).toContain('"zones": 3');
   });
 });
@@ -95,7 +91,9 @@ describe('the plan editor page', () => {
     );
     expect(more.filter(({ path }) => path.startsWith('ensemble.')).length).toBeLessThanOrEqual(10);
     for (const { path } of more) {
-      const text = apply(SOLR, [{ path: parseFieldPath(path), value: getInitialValue(path) }]);
+      const text = changeInputs(SOLR, [
+        { path: parseFieldPath(path), value: getInitialValue(path) },
+      ]);
       expect(isProblems(parsePlan(text)), path).toBe(false);
       const said = listEditableInputs(text).groups.flatMap(({ inputs }) =>
         inputs.map((input) => input.path),
@@ -114,9 +112,13 @@ describe('the plan editor page', () => {
   });
 
   it('shows the instance types of a server pool as inputs', () => {
-    const cache = apply(SOLR, [{ path: ['uses', 'cache'], value: getInitialValue('uses.cache') }]);
+    const cache = changeInputs(SOLR, [
+      { path: ['uses', 'cache'], value: getInitialValue('uses.cache') },
+    ]);
     const servers = 'pool.instanceTypes';
-    const text = apply(cache, [{ path: parseFieldPath(servers), value: getInitialValue(servers) }]);
+    const text = changeInputs(cache, [
+      { path: parseFieldPath(servers), value: getInitialValue(servers) },
+    ]);
     const { groups } = listEditableInputs(text);
     expect(groups.flatMap(({ inputs }) => inputs.map((input) => input.text))).toContain('10k/s');
   });
@@ -132,7 +134,7 @@ describe('the plan editor page', () => {
   it('offers the changes that meet all missed goals', () => {
     const given = { clientsPerAddress: 500, openFiles: 50 };
     const { nearest } = buildReport(
-      apply(
+      changeInputs(
         SOLR,
         Object.entries(given).map(([name, value]) => ({ path: ['ensemble', name], value })),
       ),

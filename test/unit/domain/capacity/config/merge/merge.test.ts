@@ -1,12 +1,12 @@
 import { array, assert, constantFrom, property, string, tuple } from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { planFacts } from '../../../../../../src/domain/capacity/config/common/facts';
 import {
   cfgValue,
   parseZooCfg,
 } from '../../../../../../src/domain/capacity/config/common/zooCfgParse';
 import { PLAN_KEYS } from '../../../../../../src/domain/capacity/config/common/zooKeys';
 import { merge } from '../../../../../../src/domain/capacity/config/merge/merge';
+import { planFacts } from '../../../../../../src/domain/capacity/report/plan';
 import { isProblems } from '../../../../../../src/domain/common/problem';
 import { findFile, generateFiles, mergedText, sampleFacts } from '../configSupport';
 

@@ -4,7 +4,7 @@ import {
   planServers,
 } from '../../../../../../src/domain/capacity/config/common/servers';
 import {
-  membershipChange,
+  changesMembership,
   runbook,
 } from '../../../../../../src/domain/capacity/config/targets/runbook';
 import { parseServerLine } from '../../../../../../src/domain/common/serverLine';
@@ -24,8 +24,7 @@ const servers = (...ids: number[]): KnownServers =>
 /** Returns the runbook from the known servers to a plan with this many voters and no observers. */
 function runbookFor(known: KnownServers, voters: number): string[] {
   const planned = planServers(sampleFacts('queue', { voters }), known);
-  const change = membershipChange(known, planned);
-  return change === undefined ? [] : runbook(change, planned, { clientPort: 2182 });
+  return changesMembership(known, planned) ? runbook(known, planned, { clientPort: 2182 }) : [];
 }
 const steps = (lines: readonly string[]): string[] =>
   lines.filter((line) => line.startsWith('### '));
@@ -121,9 +120,7 @@ describe('the runbook', () => {
     });
     const planned = planServers(facts, servers(1));
     expect(planned.length).toBeGreaterThan(1);
-    const change = membershipChange(servers(1), planned);
-    const how = { clientPort: 2181 };
-    const text = change === undefined ? '' : runbook(change, planned, how).join('\n');
+    const text = runbook(servers(1), planned, { clientPort: 2181 }).join('\n');
     expect(text).toMatch(
       /### 1\. Add server 2 [^]*restart server 1 \(h1\)\. \*\*This is an outage/,
     );

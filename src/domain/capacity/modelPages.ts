@@ -1,8 +1,7 @@
 /** Maps each model ID to the page and section in `media/docs` that explains it. */
-const MODEL_PAGES: Readonly<Record<string, string>> = {
+const MODEL_PAGES = {
   availability: 'capacity/models/availability-of-a-quorum.md',
   bounds: 'capacity/models/queueing-models.md#mva',
-  cache: 'capacity/models/servers-behind-zookeeper.md',
   che: 'capacity/models/queueing-models.md#che',
   database: 'capacity/models/servers-behind-zookeeper.md',
   disk: 'capacity/models/disk.md',
@@ -14,20 +13,19 @@ const MODEL_PAGES: Readonly<Record<string, string>> = {
   layout: 'capacity/models/voters-and-zones.md',
   limits: 'capacity/models/hard-limits.md',
   little: 'capacity/models/queueing-models.md',
-  metadata: 'capacity/models/servers-behind-zookeeper.md',
   mgc: 'capacity/models/queueing-models.md#mgc',
   mmc: 'capacity/models/queueing-models.md#mmc',
   mva: 'capacity/models/queueing-models.md#mva',
-  network: 'capacity/models/network.md',
   pool: 'capacity/models/server-pools.md',
   queue: 'capacity/models/servers-behind-zookeeper.md',
   quorum: 'capacity/models/commit-latency.md',
-  snapshots: 'capacity/models/snapshots-and-the-log.md',
   throughput: 'capacity/models/throughput.md',
   timeouts: 'capacity/models/timeouts.md',
   uses: 'capacity/models/what-uses-zookeeper.md',
   'zookeeper-load': 'capacity/models/servers-behind-zookeeper.md',
 };
+
+export type ModelId = keyof typeof MODEL_PAGES;
 
 /** A page in `media/docs` and a section anchor, which is empty for the whole page. */
 interface ModelPage {
@@ -37,7 +35,7 @@ interface ModelPage {
 
 /** Returns the page that documents a model, or undefined for an unknown ID. */
 export function modelPage(id: string): ModelPage | undefined {
-  const page = Object.hasOwn(MODEL_PAGES, id) ? MODEL_PAGES[id] : undefined;
+  const page = Object.hasOwn(MODEL_PAGES, id) ? MODEL_PAGES[id as ModelId] : undefined;
   if (page === undefined) return undefined;
   const [file = '', anchor = ''] = page.split('#');
   return { file, anchor };
