@@ -10,7 +10,7 @@ import type {
   RingTypedKey,
 } from '../../src/protocol/ring';
 import type { Distribution, ServerShare } from './distribution';
-import type { KeySummary, RowPage, RowQuery } from './placerMessages';
+import type { KeySummary, RowPage, RowQuery } from './keyPlacer';
 
 /** The extension host owns the ring: components render its snapshot and post changes back to it. */
 export interface RingPageState {

@@ -1,8 +1,8 @@
 import { sum } from 'd3';
 import { levelOf, type LoadLevel, ratioOf } from '../../src/domain/rings/placement/loadLevel';
 import type { RingServer, RingSnapshot } from '../../src/protocol/ring';
+import type { KeySummary } from './keyPlacer';
 import { shortenNames } from './labels';
-import type { KeySummary } from './placerMessages';
 import { type ColorIndexes, toCssColor } from './serverColors';
 
 /** Marks a level without relying on color. */

@@ -4,7 +4,7 @@ import { formatCount } from '../../src/domain/common/numbers';
 import { Button, type TableColumn } from '../shared/components';
 import { useRing } from './context';
 import { Checkbox, LabeledControl } from './inputs';
-import type { KeyRow, KeySummary } from './placerMessages';
+import type { KeyRow, KeySummary } from './keyPlacer';
 import { useRowWindow, VirtualTable } from './virtualTable';
 
 const FILTER_DELAY_MS = 150;

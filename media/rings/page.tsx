@@ -1,16 +1,19 @@
 import * as l10n from '@vscode/l10n';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { describeKeyKind } from '../../src/domain/rings/placement/keyKinds';
+import { formatRatio, sharePercent } from '../../src/domain/rings/placement/loadLevel';
+import { describeModulo, describeMovement } from '../../src/domain/rings/placement/movementCauses';
 import { Button, Disclosure, Header } from '../shared/components';
 import { AdjustPanel } from './adjust';
 import { ComparePanel } from './compare';
-import { useRing } from './context';
+import { useRing, useShownKey } from './context';
 import { PlacementLine } from './controls';
 import { PlacementDetails, TextList } from './details';
-import { KeyField } from './keyField';
 import { KeysSection } from './keys';
-import { PictureColumn } from './picture';
-import { ResultSummary } from './result';
+import { Magnifier } from './magnifier';
+import { RingChart } from './ringChart';
 import { ServerTable } from './serverTable';
-import { explainRing, explainWeight } from './summary';
+import { explainRing, explainWeight, summarizeKey, summarizeRing } from './summary';
 import { SwitchPlacement, WhatIfChanges } from './whatIf';
 
 /** The key field, the picture and the servers. Everything else is in three folds. */
@@ -71,5 +74,91 @@ function OverloadReason() {
     <p class="reason">
       <strong>{parts.mostLoaded?.name}</strong> · {reason}
     </p>
+  );
+}
+
+/** Takes a key, whose answer appears in the center of the ring. */
+function KeyField() {
+  const { snapshot, parts, key, trace, typeKey } = useRing();
+  const { typed } = trace;
+  const { label, placeholder } = describeKeyKind(snapshot.keyKind);
+  return (
+    <section class="key">
+      <label>
+        <strong>{label}</strong>
+        <input
+          type="text"
+          id="key"
+          maxLength={4096}
+          spellcheck={false}
+          placeholder={snapshot.keyPrompt ?? placeholder}
+          value={key}
+          onInput={(event) => typeKey(event.currentTarget.value)}
+        />
+      </label>
+      <p class="answer offscreen" role="status">
+        {typed && summarizeKey(snapshot, parts, typed).sentence}
+      </p>
+    </section>
+  );
+}
+
+/** Names the most loaded server or, with a what-if, says how much moves and why. */
+function ResultSummary() {
+  const { snapshot, parts, post } = useRing();
+  const { after, preset, presets, isListed } = snapshot;
+  const { mostLoaded } = parts;
+  const hasPositionalIds = presets.find(({ id }) => id === preset)?.instability === 'positionalIds';
+  return (
+    <div class="result" role="status">
+      {/* The causes refer to the hash space, so loaded keys get a total of their own. */}
+      {(!after || parts.keys > 0) && <p>{summarizeRing(snapshot, parts)?.sentence}</p>}
+      {after && <p class="moves">{describeMovement(after)}</p>}
+      {after && <p class="note">{describeModulo(after)}</p>}
+      {after && mostLoaded && (
+        <p class="note">
+          {l10n.t(
+            'Most loaded afterward: {0}, {1}.',
+            mostLoaded.name,
+            formatRatio(mostLoaded.ratio),
+          )}
+        </p>
+      )}
+      {after?.needless && (
+        <p class="note">
+          {l10n.t('{0} is avoidable.', sharePercent(after.needless.share))} {after.needless.cure}{' '}
+          {isListed && hasPositionalIds && (
+            <Button onClick={() => post({ type: 'keepIds' })}>{l10n.t('Keep IDs')}</Button>
+          )}
+        </p>
+      )}
+    </div>
+  );
+}
+
+/** The ring and the magnifier, sized to their column and to the window. */
+function PictureColumn() {
+  const key = useShownKey();
+  const column = useRef<HTMLElement>(null);
+  const [width, setWidth] = useState(0);
+  const [windowHeight, setWindowHeight] = useState(innerHeight);
+  useLayoutEffect(() => {
+    const element = column.current;
+    if (!element) return;
+    const measure = (): void => {
+      // Ignore the zero width that a hidden panel reports.
+      if (element.clientWidth > 0) setWidth(element.clientWidth);
+      setWindowHeight(innerHeight);
+    };
+    new ResizeObserver(measure).observe(element);
+    addEventListener('resize', measure);
+  }, []);
+  return (
+    <section class="picture" ref={column}>
+      {width > 0 && <RingChart width={width} windowHeight={windowHeight} />}
+      {width > 0 && key?.neighborhood && (
+        <Magnifier name={key.key} neighborhood={key.neighborhood} width={width} />
+      )}
+    </section>
   );
 }

@@ -1,13 +1,6 @@
 import { code } from 'worker:./placer.worker.ts';
 import type { RingKeyList } from '../../src/protocol/ring';
-import type {
-  FromPlacer,
-  KeySummary,
-  PlaceInput,
-  RowPage,
-  RowQuery,
-  ToPlacer,
-} from './placerMessages';
+import type { FromPlacer, KeySummary, PlaceInput, RowPage, RowQuery, ToPlacer } from './keyPlacer';
 
 /** Client for the key placement worker. Only the result of the latest request is delivered. */
 export class Placer {

@@ -1,5 +1,4 @@
-import { KeyPlacer } from './keyPlacer';
-import type { FromPlacer, ToPlacer } from './placerMessages';
+import { type FromPlacer, KeyPlacer, type ToPlacer } from './keyPlacer';
 
 /**
  * The worker's global scope. Placing keys here keeps the page responsive without involving the

@@ -1,13 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { ascending, descending, max } from 'd3';
 import { useLayoutEffect, useState } from 'preact/hooks';
-import { sharePercent } from '../../src/domain/rings/placement/loadLevel';
+import { formatCount } from '../../src/domain/common/numbers';
+import { describeLevel, sharePercent } from '../../src/domain/rings/placement/loadLevel';
 import { shorten } from '../../src/domain/znodes/displayName';
 import { Bar, Button, type TableColumn } from '../shared/components';
 import { openSections } from '../shared/host';
 import { useRing, useWhatIf } from './context';
-import type { ServerShare } from './distribution';
-import { LoadProfile } from './loadProfile';
+import { type Distribution, LEVEL_MARKS, type ServerShare } from './distribution';
 import { createServerColumns, type ServerColumn } from './serverColumns';
 import { useRowWindow, VirtualTable, VISIBLE_ROWS } from './virtualTable';
 import { AddServer, ChangeServer } from './whatIf';
@@ -185,5 +185,36 @@ function RowActions({ part: { server, index } }: { readonly part: ServerShare })
         {l10n.t('Weight')}
       </Button>
     </span>
+  );
+}
+
+/** Every server's load at a glance, for pools that the table can't show at once. */
+function LoadProfile({ parts }: { readonly parts: Distribution }) {
+  const active = parts.all.filter(({ fair }) => fair > 0).sort((a, b) => b.ratio - a.ratio);
+  const top = Math.max(1, active[0]?.ratio ?? 1);
+  const levels = (['over', 'fair', 'under'] as const).map((level) => {
+    const bars = active.flatMap((part, x) =>
+      part.level === level ? `M${x},${top}v${-part.ratio}h1V${top}` : [],
+    );
+    return { level, bars };
+  });
+  return (
+    <figure class="profile">
+      <svg viewBox={`0 0 ${active.length} ${top}`} preserveAspectRatio="none" aria-hidden="true">
+        {levels.map(({ level, bars }) => (
+          <path class={level} d={bars.join('')} />
+        ))}
+        <path class="guide" d={`M0,${top - 1}H${active.length}`} />
+      </svg>
+      <figcaption class="note">
+        {l10n.t('Servers by load:')}
+        {levels.map(({ level, bars }) => (
+          <span>
+            <span class={`level ${level}`}>{LEVEL_MARKS[level]}</span> {formatCount(bars.length)}{' '}
+            {describeLevel(level)}
+          </span>
+        ))}
+      </figcaption>
+    </figure>
   );
 }

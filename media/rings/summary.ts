@@ -11,7 +11,7 @@ import {
 import type { Warning } from '../../src/domain/rings/placement/types';
 import type { RingAfter, RingSnapshot, RingTypedKey } from '../../src/protocol/ring';
 import { type Distribution, LEVEL_MARKS, type ServerShare, whatIfWeight } from './distribution';
-import type { KeySummary } from './placerMessages';
+import type { KeySummary } from './keyPlacer';
 
 /** The summary in the center of the ring chart, plus the same content as a sentence. */
 export interface ChartSummary {

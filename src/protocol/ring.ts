@@ -6,7 +6,7 @@ import type {
   RingVariant,
 } from '../domain/rings/discovery/applicationRing';
 import type { MembershipKind } from '../domain/rings/discovery/kinds';
-import type { ShardDetails } from '../domain/rings/discovery/member';
+import type { ShardDetails } from '../domain/rings/discovery/parse';
 import type { ExplainedMovement } from '../domain/rings/placement/movementCauses';
 import type { Neighborhood } from '../domain/rings/placement/neighborhood';
 import type { Strategy } from '../domain/rings/placement/strategies';

@@ -2,8 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
 import { COMMIT_LOG_COUNT } from '../../domain/capacity/ensemble/heap';
 import { changeInputs } from '../../domain/capacity/plan/edit';
-import { throughputInputs } from '../../domain/capacity/plan/throughputInputs';
-import { describeThroughput } from '../../domain/capacity/report/throughputText';
+import { describeThroughput, throughputInputs } from '../../domain/capacity/plan/throughput';
 import { displayWidth } from '../../domain/common/columns';
 import { short, significant } from '../../domain/common/numbers';
 import { BYTES, formatQuantity } from '../../domain/common/quantity';
@@ -14,12 +13,10 @@ import {
   createLoadPath,
   describeLeftovers,
   findLeftovers,
-  runLoad,
-} from '../../services/capacity/loadTest/runLoad';
-import {
   measureThroughput,
+  runLoad,
   type ThroughputResult,
-} from '../../services/capacity/loadTest/throughput';
+} from '../../services/capacity/loadTest/runLoad';
 import { UsageStore } from '../../services/health/limits/usageStore';
 import { describeCommitLog } from '../../services/znodes/changes/commitLog';
 import {

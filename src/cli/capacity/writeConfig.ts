@@ -14,7 +14,7 @@ import { defaultEnsembleName, isName } from '../../domain/capacity/config/common
 import { parseHosts } from '../../domain/capacity/config/common/servers';
 import { noteText } from '../../domain/capacity/config/common/writeResult';
 import { configChanges, findEnsembleName } from '../../domain/capacity/config/configChanges';
-import type { FileChange } from '../../domain/capacity/config/merge/changes';
+import type { FileChange } from '../../domain/capacity/config/merge/merge';
 import { findOtherPlan } from '../../domain/capacity/config/planFolder';
 import type { PlanInput } from '../../domain/capacity/inputs/inputFields';
 import { type PlanFacts, planFacts } from '../../domain/capacity/report/plan';

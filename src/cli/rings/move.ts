@@ -19,9 +19,13 @@ import type { Placement } from '../../domain/rings/placement/placement';
 import { defineCommand, EXIT, JSON_OPTION, UsageError } from '../shared/command';
 import { ByteWriter, printError, singleLine, write } from '../shared/output';
 import { KEY_OPTIONS, type KeyValues, readKeys } from './keys';
-import { loadPlacement } from './placementArguments';
-import { PLACEMENT_OPTIONS, PLACEMENT_USAGE, resolvePlacement } from './placementOptions';
-import { loadPool } from './poolArguments';
+import {
+  loadPlacement,
+  loadPool,
+  PLACEMENT_OPTIONS,
+  PLACEMENT_USAGE,
+  resolvePlacement,
+} from './placementArguments';
 
 export const command = defineCommand({
   summary: l10n.t('Print how many keys move when the servers change'),

@@ -6,7 +6,7 @@ import type { Explanation } from '../../domain/rings/placement/types';
 import { defineCommand, EXIT, JSON_LINES_OPTION, UsageError } from '../shared/command';
 import { ByteWriter, write } from '../shared/output';
 import { KEY_OPTIONS, type KeyValues, parseKey, readKeys } from './keys';
-import { PLACEMENT_OPTIONS, PLACEMENT_USAGE, resolvePlacement } from './placementOptions';
+import { PLACEMENT_OPTIONS, PLACEMENT_USAGE, resolvePlacement } from './placementArguments';
 
 export const command = defineCommand({
   summary: l10n.t('Print the server of each key'),

@@ -1,16 +1,19 @@
-import { open } from 'node:fs/promises';
+import { open, stat } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
 import { UserError } from '../../base/userError';
 import { isProblems, joinMessages, type Problem } from '../../domain/common/problem';
-import { decodeTextFile } from '../../domain/common/textFile';
-import { parseServerList } from '../../domain/rings/parseChoices';
+import { decodeTextFile, decodeTextFileLeniently } from '../../domain/common/textFile';
 import { createPlacement } from '../../domain/rings/placement/createPlacement';
 import type { Placement } from '../../domain/rings/placement/placement';
 import { findPreset } from '../../domain/rings/placement/presets';
 import type { Options, OptionValue, Preset, Server } from '../../domain/rings/placement/types';
-import { UsageError } from '../shared/command';
+import type { NoRing, Pool, PoolLocation } from '../../domain/rings/proxies/pool';
+import { readPools } from '../../domain/rings/proxies/readPools';
+import { parseServerList } from '../../domain/rings/ringFields';
+import { type OptionValues, UsageError } from '../shared/command';
 import { describeReadError } from '../shared/fileError';
+import { printError } from '../shared/output';
 
 export const SERVERS_OPTION = {
   servers: {
@@ -166,4 +169,128 @@ export async function readText(path: string, decode = decodeTextFile): Promise<s
   } catch (error) {
     throw new UserError(describeReadError(path, error), { cause: error });
   }
+}
+
+/** A server pool from a configuration file, with the placement that its program uses. */
+interface PlacedPool {
+  readonly name: string;
+  readonly placement: Placement;
+}
+
+/**
+ * Loads the pool given as `FILE:NAME`. Without a name, picks the pool called `defaultName`, or else
+ * the only pool in the file that uses a hash ring.
+ */
+export async function loadPool(argument: string, defaultName?: string): Promise<PlacedPool> {
+  const [file, given] = await splitName(argument);
+  const pools = await readPoolFile(file);
+  const rings = pools.filter((pool) => !('reason' in pool));
+  const known = pools.some((pool) => pool.name === defaultName) ? defaultName : undefined;
+  const name = given ?? known ?? (rings.length === 1 ? rings[0]?.name : undefined);
+  const pool =
+    pools.length === 1 && given === undefined ? pools[0] : pools.find((pool) => pool.name === name);
+  if (pool === undefined) {
+    if (pools.length === 0)
+      throw new UserError(l10n.t('{0}: no pool of a known program found', file));
+    if (given === undefined && rings.length === 0) {
+      for (const other of pools) if ('reason' in other) printError(describeNoRing(file, other));
+      throw new UserError(l10n.t('{0}: none of its pools can be used', file));
+    }
+    const names = (given === undefined ? rings : pools).map((pool) => pool.name).join(', ');
+    throw new UsageError(l10n.t('which pool? {0}:NAME takes one of {1}', file, names));
+  }
+  if ('reason' in pool) throw new UserError(describeNoRing(file, pool));
+  const place = formatLocation(file, pool);
+  const { preset, servers, options, warnings } = pool;
+  rejectControlCharacters(servers, place);
+  for (const warning of warnings) printError(l10n.t('warning: {0}', warning));
+  const placement = createPlacement(preset, servers, options);
+  if (Array.isArray(placement)) throw problemsAsError(placement, { servers: place });
+  return { name: pool.name, placement };
+}
+
+const formatLocation = (file: string, { line, name }: PoolLocation): string =>
+  `${file}:${line}: ${name}`;
+
+function describeNoRing(file: string, pool: PoolLocation & NoRing): string {
+  const place = formatLocation(file, pool);
+  return pool.cause === 'notHashed'
+    ? l10n.t('{0} has no ring: {1}', place, pool.reason)
+    : l10n.t('{0}: cannot compute a ring: {1}', place, pool.reason);
+}
+
+async function readPoolFile(file: string): Promise<Pool[]> {
+  const text = await readText(file, decodeTextFileLeniently);
+  try {
+    return readPools(text, file);
+  } catch (error) {
+    throw new UserError(`${file}: ${messageOf(error)}`, { cause: error });
+  }
+}
+
+/**
+ * Splits `FILE:NAME`. Both parts may contain colons, so use the longest prefix that exists as a
+ * file.
+ */
+async function splitName(argument: string): Promise<[string, string | undefined]> {
+  for (let end = argument.length; end > 0; end = argument.lastIndexOf(':', end - 1)) {
+    const file = argument.slice(0, end);
+    const isThere = await stat(file).then(
+      (found) => !found.isDirectory(),
+      () => false,
+    );
+    if (isThere) return [file, end < argument.length ? argument.slice(end + 1) : undefined];
+  }
+  return [argument, undefined];
+}
+
+/** The options that describe a placement: a pool in a configuration file, or a preset and servers. */
+export const PLACEMENT_OPTIONS = {
+  pool: {
+    type: 'string',
+    value: 'file[:name]',
+    complete: 'file',
+    help: l10n.t(
+      'a pool in a twemproxy, HAProxy, nginx, Envoy or Dubbo config; replaces --preset, --set and --servers',
+    ),
+  },
+  preset: {
+    type: 'string',
+    value: 'id',
+    complete: 'preset',
+    help: l10n.t('a program that places keys, from zkw presets'),
+  },
+  set: {
+    type: 'string',
+    value: 'option=value',
+    multiple: true,
+    help: l10n.t('a preset option; can be repeated'),
+  },
+  ...SERVERS_OPTION,
+  assignment: {
+    type: 'string',
+    value: 'file',
+    complete: 'file',
+    help: l10n.t('JSON object with the list of partitions or ranges'),
+  },
+} as const;
+
+export const PLACEMENT_USAGE = '(--pool <file> | --preset <id> --servers <file>)';
+
+/**
+ * Builds the placement that the options describe, and prints its warnings. With `--pool`, also
+ * returns the pool's name.
+ */
+export async function resolvePlacement(
+  values: OptionValues<typeof PLACEMENT_OPTIONS>,
+): Promise<{ readonly name?: string; readonly placement: Placement }> {
+  const { pool, preset, set, servers } = values;
+  if (pool !== undefined && (preset ?? set ?? servers) !== undefined) {
+    throw new UsageError(l10n.t('--pool cannot be combined with --preset, --set or --servers'));
+  }
+  const resolved =
+    pool === undefined ? { placement: await loadPlacement(values, servers) } : await loadPool(pool);
+  for (const { message } of resolved.placement.warnings)
+    printError(l10n.t('warning: {0}', message));
+  return resolved;
 }

@@ -19,7 +19,7 @@ import type { Placement } from '../../domain/rings/placement/placement';
 import { defineCommand, EXIT, JSON_OPTION } from '../shared/command';
 import { write } from '../shared/output';
 import { KEY_OPTIONS, type KeyEncoding, type KeyValues, readKeys } from './keys';
-import { PLACEMENT_OPTIONS, PLACEMENT_USAGE, resolvePlacement } from './placementOptions';
+import { PLACEMENT_OPTIONS, PLACEMENT_USAGE, resolvePlacement } from './placementArguments';
 
 export const command = defineCommand({
   summary: l10n.t('Print each server’s share of the keys'),

@@ -71,3 +71,11 @@ export interface RingChoices {
   readonly load?: Readonly<Record<string, number>>;
   readonly whatIf: WhatIf;
 }
+
+/**
+ * Utilization ρ = λ·share/(c·μ) of a server that receives `share` (0 to 1) of all requests. At ρ ≥
+ * 1, its queue grows without bound.
+ */
+export function utilization({ arrivals, parallel, service }: RingRates, share: number): number {
+  return (arrivals * share) / (parallel * service);
+}

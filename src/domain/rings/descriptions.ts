@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { RegisteredServer, ShardDetails } from './discovery/member';
+import type { RegisteredServer, ShardDetails } from './discovery/parse';
 import type { Preset } from './placement/types';
 
 /** A server's state as a lowercase word, for table cells and sentences. */

@@ -2,8 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
 import { isObject } from '../../base/json';
 import type { RingChoices } from './choices';
-import { parseChoices } from './parseChoices';
-import { RING_FIELD } from './ringFields';
+import { parseChoices, RING_FIELD } from './ringFields';
 
 export const RING_FILE_EXTENSION = '.zkring.json';
 

@@ -6,12 +6,12 @@ import { planFacts } from '../../domain/capacity/report/plan';
 import { formatPlan } from '../../domain/capacity/report/planText';
 import { isProblems, joinMessages, type Result } from '../../domain/common/problem';
 import { encodeUtf8 } from '../../domain/common/textCoding';
-import { parseServerList } from '../../domain/rings/parseChoices';
 import { createPlacement } from '../../domain/rings/placement/createPlacement';
 import { nameAt } from '../../domain/rings/placement/members';
 import { computeMovement } from '../../domain/rings/placement/movement';
 import type { Placement } from '../../domain/rings/placement/placement';
 import { findDefinition, presets } from '../../domain/rings/placement/presets';
+import { parseServerList } from '../../domain/rings/ringFields';
 import type { ToolInput } from './tool';
 
 const MAX_KEYS = 1_000;

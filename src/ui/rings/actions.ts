@@ -17,8 +17,7 @@ import type { RingController } from './controller';
 import { createPause, type ExportFormat, exportMoves, exportPlacement } from './exports';
 import type { RingFolder } from './folder';
 import { toKeyAccess } from './keySource';
-import { chooseLoad, type LoadContext } from './loadQuestions';
-import type { RingQuestions } from './questions';
+import { chooseLoad, type LoadContext, type RingQuestions } from './questions';
 
 export interface ActionContext extends LoadContext, Pick<Services, 'log'> {
   /** The folder that the ring's file paths are relative to. */

@@ -1,8 +1,7 @@
 import type { RingChoices } from '../../domain/rings/choices';
 import { MEMBERSHIP_KINDS } from '../../domain/rings/discovery/kinds';
-import { parseChoice, parseWhatIf } from '../../domain/rings/parseChoices';
 import { withStableIds } from '../../domain/rings/placement/members';
-import { MAX_REPLICAS } from '../../domain/rings/ringFields';
+import { MAX_REPLICAS, parseChoice, parseWhatIf } from '../../domain/rings/ringFields';
 import type { FromRingPage } from '../../protocol/ring';
 
 /** A user request that needs dialogs, files or other editors outside the webview. */

@@ -1,7 +1,7 @@
 import { sum } from '../../domain/common/arithmetic';
 import { isProblems, type Result } from '../../domain/common/problem';
-import type { RingRates } from '../../domain/rings/choices';
-import type { RegisteredServer } from '../../domain/rings/discovery/member';
+import { type RingRates, utilization } from '../../domain/rings/choices';
+import type { RegisteredServer } from '../../domain/rings/discovery/parse';
 import { findLoad } from '../../domain/rings/observedLoad';
 import { computeKeyLoads, fairShares, zipf } from '../../domain/rings/placement/balance';
 import { createPlacement } from '../../domain/rings/placement/createPlacement';
@@ -15,7 +15,6 @@ import type { Placement } from '../../domain/rings/placement/placement';
 import type { Assignment, Options, Preset, Server } from '../../domain/rings/placement/types';
 import { tryWhatIf, type WhatIf } from '../../domain/rings/placement/whatIf';
 import type { PoolRing } from '../../domain/rings/proxies/pool';
-import { utilization } from '../../domain/rings/utilization';
 import { displayName } from '../../domain/znodes/displayName';
 import type { RingAfter, RingChange, RingServer, RingView } from '../../protocol/ring';
 

@@ -7,7 +7,7 @@ import { isProblems } from '../../domain/common/problem';
 import { encodeUtf8 } from '../../domain/common/textCoding';
 import type { RingChoices, RingMembers } from '../../domain/rings/choices';
 import { describeLeader, describeServerState } from '../../domain/rings/descriptions';
-import type { RegisteredServer } from '../../domain/rings/discovery/member';
+import type { RegisteredServer } from '../../domain/rings/discovery/parse';
 import { findLoad } from '../../domain/rings/observedLoad';
 import { zipf } from '../../domain/rings/placement/balance';
 import { predictLoads } from '../../domain/rings/placement/load';

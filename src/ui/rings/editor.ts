@@ -6,9 +6,8 @@ import { EMPTY_WHAT_IF } from '../../domain/rings/placement/whatIf';
 import { type ParsedRingFile, readRingFile, writeRingFile } from '../../domain/rings/ringFile';
 import { createTextEdit } from '../shared/host/planEdit';
 import { attachRing, type RingHostServices } from './attach';
-import { readCommittedText } from './committed';
 import type { RingController } from './controller';
-import { RingFolder } from './folder';
+import { readCommittedText, RingFolder } from './folder';
 import { describeMove } from './moveText';
 
 const NO_SERVERS: RingChoices = { members: { servers: [] }, options: {}, whatIf: EMPTY_WHAT_IF };

@@ -1,7 +1,7 @@
 import type { Disposable } from '../../base/disposable';
 import type { ApplicationFacts } from '../../domain/rings/discovery/applicationRing';
 import type { MembershipKind } from '../../domain/rings/discovery/kinds';
-import type { RegisteredServer, MemberProblem } from '../../domain/rings/discovery/member';
+import type { MemberProblem, RegisteredServer } from '../../domain/rings/discovery/parse';
 import type { Server } from '../../domain/rings/placement/types';
 import type { PoolRing } from '../../domain/rings/proxies/pool';
 

@@ -5,11 +5,10 @@ import { UserError } from '../../base/userError';
 import { isProblems, joinMessages } from '../../domain/common/problem';
 import { decodeTextFile, decodeTextFileLeniently } from '../../domain/common/textFile';
 import type { RingMembers } from '../../domain/rings/choices';
-import { parseServerList } from '../../domain/rings/parseChoices';
 import type { PoolRing } from '../../domain/rings/proxies/pool';
 import { readPools } from '../../domain/rings/proxies/readPools';
-import { MAX_RING_SERVERS } from '../../domain/rings/ringFields';
-import { toListedMembers, INITIAL_FEED_STATE, type Feed, type FeedState } from './feed';
+import { MAX_RING_SERVERS, parseServerList } from '../../domain/rings/ringFields';
+import { type Feed, type FeedState, INITIAL_FEED_STATE, toListedMembers } from './feed';
 import type { RingFolder } from './folder';
 
 /**

@@ -1,11 +1,15 @@
+import { execFile } from 'node:child_process';
+import { basename, dirname } from 'node:path';
+import { promisify } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { UserError } from '../../base/userError';
 import { encodeUtf8 } from '../../domain/common/textCoding';
+import { decodeTextFileLeniently } from '../../domain/common/textFile';
 import { normalizeRelativePath } from '../../domain/rings/ringFile';
+import { findProgram } from '../../zk/transport/findProgram';
 import { watchFile } from '../shared/host/watchFile';
 import { checkWorkspacePath } from '../shared/host/workspaceFiles';
-import { readCommittedText } from './committed';
 
 /** Size limit for server and key files. */
 const MAX_BYTES = 64 << 20;
@@ -109,3 +113,22 @@ export async function readBounded(uri: vscode.Uri): Promise<Uint8Array> {
 
 const outsideFolderMessage = (): string =>
   l10n.t('A ring can only use files inside its workspace folder.');
+
+const LIMITS = { timeout: 5_000, maxBuffer: 16 << 20, windowsHide: true };
+
+/** Reads a file's text at HEAD. Returns undefined if it isn't committed or Git is unavailable. */
+export async function readCommittedText({
+  scheme,
+  fsPath,
+}: vscode.Uri): Promise<string | undefined> {
+  // A repository's config can make Git run arbitrary programs, so require workspace trust.
+  if (scheme !== 'file' || !vscode.workspace.isTrusted) return undefined;
+  const args = ['cat-file', 'blob', `HEAD:./${basename(fsPath)}`];
+  try {
+    const options = { ...LIMITS, cwd: dirname(fsPath), encoding: 'buffer' as const };
+    const git = await findProgram('git');
+    return decodeTextFileLeniently((await promisify(execFile)(git, args, options)).stdout);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { encodeUtf8 } from '../../domain/common/textCoding';
-import type { ShardDetails } from '../../domain/rings/discovery/member';
+import type { ShardDetails } from '../../domain/rings/discovery/parse';
 import { findNeighborhood } from '../../domain/rings/placement/neighborhood';
 import type { Placement } from '../../domain/rings/placement/placement';
 import type { Explanation, KeyKind } from '../../domain/rings/placement/types';

@@ -10,7 +10,7 @@ import type { NoRing, Pool, PoolLocation, PoolRing } from '../../domain/rings/pr
 import { readPools } from '../../domain/rings/proxies/readPools';
 import { Commands } from '../shared/host/contributions';
 import { MAX_DIALOG_LINES, plainText } from '../shared/text/plainText';
-import { readCommittedText } from './committed';
+import { readCommittedText } from './folder';
 import { describeMove } from './moveText';
 import { toRegistryTarget } from './registryLink';
 

@@ -1,14 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { percent, short } from '../../domain/common/numbers';
 import { isProblems } from '../../domain/common/problem';
-import type { RingChoices, RingRates } from '../../domain/rings/choices';
-import type { RegisteredServer } from '../../domain/rings/discovery/member';
+import { type RingChoices, type RingRates, utilization } from '../../domain/rings/choices';
+import type { RegisteredServer } from '../../domain/rings/discovery/parse';
 import { fairShares } from '../../domain/rings/placement/balance';
 import { nameOf } from '../../domain/rings/placement/members';
 import { computeMovement } from '../../domain/rings/placement/movement';
 import type { Placement } from '../../domain/rings/placement/placement';
 import { EMPTY_WHAT_IF, tryWhatIf } from '../../domain/rings/placement/whatIf';
-import { utilization } from '../../domain/rings/utilization';
 import { baseName, parentPath, type ZPath } from '../../domain/znodes/path';
 
 /** A ring's settings, members and current placement. */

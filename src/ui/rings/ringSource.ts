@@ -1,14 +1,25 @@
-import type { Disposable } from '../../base/disposable';
+import * as l10n from '@vscode/l10n';
+import { Limiter } from '../../base/async';
+import { type Disposable, DisposableStore } from '../../base/disposable';
 import { ApplicationTree } from '../../domain/applications/common/applicationTree';
-import type { ConsumerSettings } from '../../domain/rings/discovery/applicationRing';
-import { decideRing, type FoundRing } from '../../domain/rings/discovery/decideRing';
+import type { ChildInput } from '../../domain/applications/common/memberFormat';
+import { type ConsumerSettings, MAX_MEMBERS } from '../../domain/rings/discovery/applicationRing';
+import {
+  decideRing,
+  type FoundMembers,
+  type FoundRing,
+} from '../../domain/rings/discovery/decideRing';
+import { detectMembership, needsData } from '../../domain/rings/discovery/detect';
 import type { MembershipKind } from '../../domain/rings/discovery/kinds';
-import type { ZPath } from '../../domain/znodes/path';
+import { parseMembers } from '../../domain/rings/discovery/parse';
+import { compareNames } from '../../domain/znodes/names';
+import { childPath, parentPath, type ZPath } from '../../domain/znodes/path';
 import { SharedEntries, WatchedSource } from '../../services/health/check/watchedSource';
+import type { ZkReader } from '../../zk/api/client';
 import { chrootOf } from '../../zk/api/connectString';
+import { ZkError } from '../../zk/api/errors';
 import type { ZnodeChange } from '../../zk/cache/cacheEntries';
 import type { Session } from '../../zk/sessions';
-import { MemberSource } from './members';
 
 /** Enough for a znode per member and a large `state.json`. */
 const LIMITS = { maxEntries: 5_000, maxTotalEntries: 5_000 };
@@ -77,5 +88,152 @@ export class RingSource implements Disposable {
     this.sources.push(source);
     const chroot = chrootOf(this.session.options.connectString);
     return new ApplicationTree(source, { now: Date.now(), chroot });
+  }
+}
+
+/** Registrations are small, so longer data is truncated. */
+const MAX_DATA_BYTES = 64 * 1024;
+/** Number of children whose data is sampled to detect the format. */
+const DATA_SAMPLE_SIZE = 5;
+const CONCURRENCY = 8;
+
+interface Child extends Disposable {
+  input: ChildInput | undefined;
+  /** Incremented on each change, which makes earlier reads stale. */
+  changes: number;
+  /** The value of `changes` when the stat and the data were last read, or -1 if never. */
+  statReadAt: number;
+  dataReadAt: number;
+}
+
+/**
+ * Reads the members registered under a znode. Caches them and rereads only the children that
+ * changed.
+ */
+class MemberSource implements Disposable {
+  private readonly store = new DisposableStore();
+  private readonly children = new Map<string, Child>();
+  private readonly limiter = new Limiter(CONCURRENCY);
+
+  constructor(
+    private readonly session: Pick<Session, 'model'> & { client: Pick<ZkReader, 'getData'> },
+    private readonly path: ZPath,
+  ) {
+    this.store.add(session.model.hold(path, 'children'));
+  }
+
+  /** Marks changed children as stale. Returns whether anything needs to be reread. */
+  invalidate(changes: readonly ZnodeChange[]): boolean {
+    let isOutdated = false;
+    for (const { path, type } of changes) {
+      if (path === this.path) isOutdated ||= type !== 'data' && type !== 'stat';
+      else if (parentPath(path) === this.path) {
+        const child = this.children.get(path.slice(path.lastIndexOf('/') + 1));
+        if (!child || type === 'children') continue;
+        child.changes++;
+        isOutdated = true;
+      }
+    }
+    return isOutdated;
+  }
+
+  /**
+   * Reads missing and stale children and returns the membership.
+   * @throws ZkError if the children can't be listed
+   */
+  async read(kind?: MembershipKind): Promise<FoundMembers> {
+    const all = [...(await this.session.model.children(this.path))].sort(compareNames);
+    const names = all.slice(0, MAX_MEMBERS);
+    this.follow(names);
+    await this.readEach(names, false);
+    await this.readEach(names.slice(0, DATA_SAMPLE_SIZE), true);
+    const found = kind ?? detectMembership(this.path, this.inputs(names));
+    if (found === undefined) {
+      // Use the errors from the generic JSON parser to explain why no members were found.
+      const children = this.inputs(names.slice(0, DATA_SAMPLE_SIZE));
+      const { problems } = parseMembers('json', { path: this.path, children });
+      const note = l10n.t(
+        'Skipped all children ({0}): neither their names nor their values look like servers.',
+        all.length,
+      );
+      const notes = all.length > 0 ? [note] : [];
+      return { kind: undefined, children, members: [], problems, notes };
+    }
+    if (needsData(found)) await this.readEach(names, true);
+    const children = this.inputs(names);
+    const unread = all.length - names.length;
+    return {
+      kind: found,
+      children,
+      ...parseMembers(found, { path: this.path, children }),
+      ...(unread > 0 && {
+        notes: [
+          l10n.t(
+            'Skipped {0} of {1} children: only the first {2} are read.',
+            unread,
+            all.length,
+            MAX_MEMBERS,
+          ),
+        ],
+      }),
+    };
+  }
+
+  dispose(): void {
+    this.store.dispose();
+    for (const child of this.children.values()) child.dispose();
+    this.children.clear();
+  }
+
+  private follow(names: readonly string[]): void {
+    const present = new Set(names);
+    for (const [name, child] of this.children) {
+      if (present.has(name)) continue;
+      child.dispose();
+      this.children.delete(name);
+    }
+    for (const name of names) {
+      if (this.children.has(name)) continue;
+      const held = this.session.model.hold(childPath(this.path, name), 'stat');
+      const unread = { input: undefined, changes: 0, statReadAt: -1, dataReadAt: -1 };
+      this.children.set(name, { ...unread, dispose: () => held.dispose() });
+    }
+  }
+
+  private inputs(names: readonly string[]): ChildInput[] {
+    return names.flatMap((name) => this.children.get(name)?.input ?? []);
+  }
+
+  private async readEach(names: readonly string[], withData: boolean): Promise<void> {
+    await Promise.all(names.map((name) => this.limiter.run(() => this.readChild(name, withData))));
+  }
+
+  private async readChild(name: string, withData: boolean): Promise<void> {
+    const child = this.children.get(name);
+    if (!child || (withData ? child.dataReadAt : child.statReadAt) === child.changes) return;
+    const path = childPath(this.path, name);
+    const { changes } = child;
+    // If the child changes during the read, it is reread later. Keep this result until then.
+    const keep = (input: ChildInput | undefined): void => {
+      child.input = input;
+      child.statReadAt = input ? changes : -1;
+      if (withData) child.dataReadAt = child.statReadAt;
+    };
+    try {
+      if (withData) {
+        // Stat first, so the model's watch is set before the data is read.
+        await this.session.model.stat(path);
+        const { data, stat } = await this.session.client.getData(path);
+        keep({ name, stat, data: data.subarray(0, MAX_DATA_BYTES) });
+      } else {
+        const stat = await this.session.model.stat(path);
+        keep(stat && { ...child.input, name, stat });
+      }
+    } catch (error) {
+      // Drop a child that was just deleted. If its ACL denies reading, its name is still usable.
+      if (ZkError.is(error, 'NoNode')) keep(undefined);
+      else if (ZkError.is(error, 'NoAuth')) keep({ name, data: new Uint8Array() });
+      else throw error;
+    }
   }
 }

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { array, constantFrom, oneof, sample } from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { computeFileChanges } from '../../../src/domain/capacity/config/merge/changes';
+import { computeFileChanges } from '../../../src/domain/capacity/config/merge/merge';
 import { poolConfig } from '../../../src/domain/capacity/config/targets/pool';
 import { systemd } from '../../../src/domain/capacity/config/targets/systemd';
 import { isKeptSetting } from '../../../src/domain/capacity/inputs/ensembleFields';

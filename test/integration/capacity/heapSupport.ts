@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import type { ZnodeGroup } from '../../../src/domain/capacity/load/znodes';
+import type { ZnodeGroup } from '../../../src/domain/capacity/load/zooKeeperLoad';
 import type { ZPath } from '../../../src/domain/znodes/path';
 import type { ZkClient } from '../../../src/zk/api/client';
 import type { ClientOptions } from '../../../src/zk/api/clientOptions';

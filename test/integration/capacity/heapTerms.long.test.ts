@@ -1,7 +1,10 @@
 import { afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { COMMIT_LOG_COUNT, liveHeap, multiHeap } from '../../../src/domain/capacity/ensemble/heap';
-import type { ZnodeGroup } from '../../../src/domain/capacity/load/znodes';
-import { NO_LOAD, type ZooKeeperLoad } from '../../../src/domain/capacity/load/zooKeeperLoad';
+import {
+  NO_LOAD,
+  type ZnodeGroup,
+  type ZooKeeperLoad,
+} from '../../../src/domain/capacity/load/zooKeeperLoad';
 import type { ZkClient } from '../../../src/zk/api/client';
 import { fourLetterWord } from '../../tools/zookeeper/fourLetterWord.mjs';
 import { startEnsemble, startStandalone } from '../../tools/zookeeper/server.mjs';

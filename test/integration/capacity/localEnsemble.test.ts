@@ -16,8 +16,11 @@ import {
 import { queryLocalStatus } from '../../../src/services/capacity/local/serverStatus';
 import type { LocalProcess } from '../../../src/ui/capacity/plan/local/choice';
 import { currentServers, parseLocalServer } from '../../../src/ui/capacity/plan/local/setup';
-import { localConnectString, startLocal } from '../../../src/ui/capacity/plan/local/startLocal';
-import { newestZxid } from '../../../src/ui/capacity/plan/local/startOrder';
+import {
+  localConnectString,
+  newestZxid,
+  startLocal,
+} from '../../../src/ui/capacity/plan/local/startLocal';
 import { type Answer, ScriptedUser } from '../../fakes/scriptedUser';
 import { classArchive } from '../../tools/zookeeper/classArchive.mjs';
 import { LOG4J_PROPERTIES } from '../../tools/zookeeper/config.mjs';

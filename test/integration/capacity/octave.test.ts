@@ -12,9 +12,9 @@ import {
 import {
   erlangB,
   erlangC,
-  solveMmc,
   type MmcLoad,
-} from '../../../src/domain/capacity/queueing/mmc';
+  solveMmc,
+} from '../../../src/domain/capacity/queueing/openQueues';
 import { seededRandom } from '../../simulation/random';
 import { callOctave } from '../../tools/octave.mjs';
 

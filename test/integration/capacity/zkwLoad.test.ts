@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parsePlan } from '../../../src/domain/capacity/plan/document';
-import type { Throughput } from '../../../src/domain/capacity/plan/throughputInputs';
+import type { Throughput } from '../../../src/domain/capacity/plan/throughput';
 import { significant } from '../../../src/domain/common/numbers';
 import { ROOT } from '../../../src/domain/znodes/path';
 import type { LoadReport } from '../../../src/services/capacity/loadTest/generator';

@@ -6,7 +6,7 @@ import { isName } from './common/names';
 import { findDynamicFileName } from './common/serverList';
 import { withoutReasons } from './common/text';
 import type { WriteNote } from './common/writeResult';
-import { computeFileChanges, type FileChange } from './merge/changes';
+import { computeFileChanges, type FileChange } from './merge/merge';
 import { configFiles, type GeneratedFiles, SERVER_LIST_TARGETS, type WriteOptions } from './write';
 
 // A plan becomes files in three steps. `write.ts` generates each target's files, `merge/` merges them

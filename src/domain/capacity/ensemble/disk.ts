@@ -1,7 +1,9 @@
 import { GIB } from '../../common/numbers';
+import { tolerated } from '../../common/quorum';
 import type { EnsembleInput } from '../inputs/inputFields';
 import type { ZooKeeperLoad } from '../load/zooKeeperLoad';
 import { ceilSignificant } from '../rounding';
+import { atLeast, binomial } from './binomial';
 import { logRecordBytes, snapshotBytes } from './files';
 import type { ServerLoad } from './serverLoad';
 
@@ -67,4 +69,28 @@ export function estimateDisk(
     /** The transaction logs' share of the space, for a separate volume. */
     logShare: unpurged.logs / unpurged.total,
   };
+}
+
+interface SnapshotLoad {
+  readonly voters: number;
+  /** Transactions per second. */
+  readonly rate: number;
+  /** A snapshot starts after snapCount/2 to snapCount transactions, 0.75 on average. */
+  readonly snapCount: number;
+  /** Time to write one snapshot: its size divided by the disk bandwidth. */
+  readonly snapshotSeconds: number;
+}
+
+/** Returns the fraction of time that a server spends writing snapshots, capped at 1. */
+function snapshotDuty({ rate, snapCount, snapshotSeconds }: SnapshotLoad): number {
+  return Math.min(1, (rate * snapshotSeconds) / (0.75 * snapCount));
+}
+
+/**
+ * Returns the probability that enough voters are writing a snapshot that every quorum includes a
+ * slow server. This matters when snapshots and the log share a disk. Servers take snapshots
+ * independently of each other.
+ */
+export function slowQuorumProbability(load: SnapshotLoad): number {
+  return atLeast(binomial(load.voters, snapshotDuty(load)), tolerated(load.voters) + 1);
 }

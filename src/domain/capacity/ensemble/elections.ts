@@ -1,5 +1,5 @@
 import type { EnsembleInput } from '../inputs/inputFields';
-import { HOURS_PER_YEAR } from './availability';
+import { HOURS_PER_YEAR } from './layouts';
 import type { Timeouts } from './timeouts';
 
 /** Measured: the time without writes when the leader's process dies. */

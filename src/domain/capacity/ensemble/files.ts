@@ -1,5 +1,5 @@
 import { sumOf } from '../../common/arithmetic';
-import type { ZnodeGroup } from '../load/znodes';
+import type { ZnodeGroup } from '../load/zooKeeperLoad';
 
 /** Overhead per log record in bytes: checksum 8, length 4, end marker 1, transaction header 32. */
 const FRAME = 13 + 32;

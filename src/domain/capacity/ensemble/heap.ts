@@ -1,8 +1,7 @@
 import { sumOf } from '../../common/arithmetic';
 import { GIB, MIB } from '../../common/numbers';
 import { DEFAULT_MAX_BUFFER } from '../../znodes/maxBuffer';
-import { znodeCount, type ZnodeGroup } from '../load/znodes';
-import { NO_LOAD, type ZooKeeperLoad } from '../load/zooKeeperLoad';
+import { NO_LOAD, znodeCount, type ZnodeGroup, type ZooKeeperLoad } from '../load/zooKeeperLoad';
 
 // Sizes are for a 64-bit JVM with compressed references and the flags in `javaEnv.ts`.
 // `heapTerms.long.test.ts` measures the terms, and `plansSurvive.long.test.ts` TLS and the totals.

@@ -1,10 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { sumOf } from '../../common/arithmetic';
 import { MIB, significant, type Unit } from '../../common/numbers';
-import type { Topology } from '../inputs/hardware/throughput';
+import type { Topology } from '../inputs/costs';
 import type { EnsembleInput } from '../inputs/inputFields';
-import { znodeCount } from '../load/znodes';
-import type { ZooKeeperLoad } from '../load/zooKeeperLoad';
+import { znodeCount, type ZooKeeperLoad } from '../load/zooKeeperLoad';
 
 // The table of limits. The plan, Health's rules, the charts' bands and the alerts all read it.
 

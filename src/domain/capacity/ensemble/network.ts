@@ -1,4 +1,4 @@
-import { servingServers, type Topology } from '../inputs/hardware/throughput';
+import { servingServers, type Topology } from '../inputs/costs';
 import type { ZooKeeperLoad } from '../load/zooKeeperLoad';
 
 const PROPOSAL = 124;

@@ -1,14 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { isObject } from '../../../base/json';
-import { text } from '../../common/fields/fields';
-import { labeled } from '../../common/fields/labeled';
+import { labeled, text } from '../../common/fields/fields';
 import {
   addressesOf,
   bareHost,
   isHost,
   parseServerLine,
-  type ServerLine,
   serverId,
+  type ServerLine,
 } from '../../common/serverLine';
 
 /** One of the servers that a plan names. */

@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { group, type ValueOf } from '../../common/fields/fields';
-import { labeled, underHeading } from '../../common/fields/labeled';
-import { PER_SECOND, BYTES } from '../../common/quantity';
+import { group, labeled, underHeading, type ValueOf } from '../../common/fields/fields';
+import { BYTES, PER_SECOND } from '../../common/quantity';
 import { profileFields } from '../load/profiles/profiles';
 import { ensemble } from './ensembleFields';
 import { listHosts } from './hosts';

@@ -1,8 +1,188 @@
 import * as l10n from '@vscode/l10n';
-import { optional, type Fields } from '../../common/fields/fields';
-import { labeled } from '../../common/fields/labeled';
-import { PER_SECOND, BYTES, MILLISECONDS, SECONDS, HOURS } from '../../common/quantity';
-import { metadata, database } from './storageFields';
+import { type Fields, labeled, optional, real } from '../../common/fields/fields';
+import {
+  BYTES,
+  HOURS,
+  MILLISECONDS,
+  MONTHS,
+  PER_SECOND,
+  SECONDS,
+  SHARE,
+} from '../../common/quantity';
+
+/** A dataset size below this was probably entered without its unit. */
+const MIN_DATASET = 1e6;
+
+/** Inputs for a sharded, replicated file-system metadata service. */
+export const metadata = {
+  files: labeled.count(
+    l10n.t('Files'),
+    l10n.t('Number of files. Each takes memory in every copy.'),
+    { max: 1e12, typical: [100_000, 1e9], example: 10e6 },
+    l10n.t('How many files will there be?'),
+  ),
+  directories: labeled.count(
+    l10n.t('Directories'),
+    l10n.t('Number of directories. Each takes memory in every copy.'),
+    { max: 1e12, typical: [1000, 100e6], example: 500_000 },
+    l10n.t('How many directories will there be?'),
+  ),
+  pathBytes: labeled.count(l10n.t('Path size'), l10n.t('Mean length of a path.'), {
+    unit: BYTES,
+    max: 10_000,
+    default: 60,
+  }),
+  nameBytes: labeled.count(l10n.t('Name size'), l10n.t('Mean length of a name.'), {
+    unit: BYTES,
+    max: 1000,
+    default: 20,
+  }),
+  entryBytes: labeled.count(l10n.t('Entry size'), l10n.t('Memory per entry in a shard.'), {
+    unit: BYTES,
+    max: 1e6,
+    default: 400,
+  }),
+  largestDirectory: labeled.whole(
+    l10n.t('Largest directory'),
+    l10n.t('Entries in the largest directory.'),
+    { max: 1e12, default: 10_000 },
+  ),
+  statShare: labeled.share(
+    l10n.t('Stat share'),
+    l10n.t('Share of operations that get attributes (stat).'),
+    0.6,
+  ),
+  openShare: labeled.share(
+    l10n.t('Open share'),
+    l10n.t('Share of operations that open a file.'),
+    0.25,
+  ),
+  createShare: labeled.share(
+    l10n.t('Create share'),
+    l10n.t('Share of operations that create a file.'),
+    0.08,
+  ),
+  renameShare: labeled.share(
+    l10n.t('Rename share'),
+    l10n.t('Share of operations that rename.'),
+    0.02,
+  ),
+  listShare: labeled.share(
+    l10n.t('List share'),
+    l10n.t('Share of operations that list a directory.'),
+    0.05,
+  ),
+  busyClients: labeled.count(
+    l10n.t('Busy clients'),
+    l10n.t('Concurrent clients, each running one operation at a time.'),
+    { max: 100_000, typical: [10, 2000], example: 200 },
+    l10n.t('How many concurrent clients?'),
+  ),
+  thinkMs: labeled.real(
+    l10n.t('Think time'),
+    l10n.t("Mean pause between a client's operations. Shorter means more load."),
+    { unit: MILLISECONDS, max: 1e7, default: 10, typical: [1, 1000], example: 10 },
+    l10n.t('How long does a client pause between operations, on average?'),
+  ),
+  replicas: labeled.count(
+    l10n.t('Replicas'),
+    l10n.t('Copies of each shard. A majority must store each change.'),
+    { max: 9, default: 3 },
+  ),
+  replicaRoundTripMs: labeled.real(
+    l10n.t('Replica round trip'),
+    l10n.t('Round trip between copies.'),
+    { unit: MILLISECONDS, max: 60_000, default: 1 },
+  ),
+  writeMs: labeled.real(l10n.t('Write time'), l10n.t('Mean time for a copy to store a change.'), {
+    unit: MILLISECONDS,
+    max: 60_000,
+    default: 1,
+  }),
+  leaseSeconds: labeled.real(
+    l10n.t('Lease time'),
+    l10n.t('Duration of leases that clients renew in ZooKeeper. 0 means none.'),
+    { unit: SECONDS, max: 1e6, default: 0, typical: [10, 600] },
+  ),
+  locksPerSecond: labeled.real(l10n.t('Locks'), l10n.t('ZooKeeper locks taken per second.'), {
+    unit: PER_SECOND,
+    max: 1e9,
+    default: 0,
+  }),
+  inZooKeeper: labeled.flag(
+    l10n.t('In ZooKeeper'),
+    l10n.t('Whether ZooKeeper itself stores the metadata.'),
+    false,
+  ),
+} as const;
+
+/** Inputs of a sharded, replicated database. */
+export const database = {
+  readsPerSecond: labeled.real(
+    l10n.t('Reads'),
+    l10n.t('Average reads per second, not counting peaks.'),
+    { unit: PER_SECOND, min: 1e-3, max: 1e9, typical: [100, 200_000], example: 5000 },
+    l10n.t('How many reads per second, on average?'),
+  ),
+  writesPerSecond: labeled.real(
+    l10n.t('Writes'),
+    l10n.t('Average writes per second. Each goes to every copy.'),
+    { unit: PER_SECOND, max: 1e9, default: 0, typical: [10, 50_000], example: 500 },
+    l10n.t('How many writes per second, on average?'),
+  ),
+  peakFactor: labeled.real(
+    l10n.t('Peak factor'),
+    l10n.t('Peak load as a multiple of the average.'),
+    { min: 1, max: 100, default: 2 },
+  ),
+  replicationFactor: labeled.count(
+    l10n.t('Replication factor'),
+    l10n.t('Copies of each shard. Each takes disk space and all writes.'),
+    { max: 9, default: 3, typical: [2, 3] },
+  ),
+  readQuorum: labeled.count(l10n.t('Read quorum'), l10n.t('Copies that a read queries.'), {
+    max: 9,
+    default: 2,
+  }),
+  writeQuorum: labeled.count(l10n.t('Write quorum'), l10n.t('Copies that a write waits for.'), {
+    max: 9,
+    default: 2,
+  }),
+  replicaRoundTripsMs: labeled.list(
+    l10n.t('Replica round trips'),
+    l10n.t('Round trip from the coordinator to each copy. Missing ones count as 0.'),
+    real('ms', { unit: MILLISECONDS, max: 60_000 }),
+  ),
+  datasetBytes: labeled.real(
+    l10n.t('Dataset size'),
+    l10n.t('Total data size, counted once. Determines disk space.'),
+    { unit: BYTES, min: MIN_DATASET, typical: [10e9, 100e12], example: 1e12 },
+    l10n.t('How large is all the data, counted once?'),
+  ),
+  growthPerYear: labeled.real(
+    l10n.t('Growth per year'),
+    l10n.t('Data growth per year, which the disks must hold.'),
+    { unit: SHARE, max: 100, default: 0.5, typical: [0.1, 1], example: 0.5 },
+    l10n.t('How much does the data grow per year?'),
+  ),
+  planMonths: labeled.real(l10n.t('Planning horizon'), l10n.t('Months that the disks must last.'), {
+    unit: MONTHS,
+    max: 240,
+    default: 12,
+  }),
+  diskShare: labeled.part(l10n.t('Disk share'), l10n.t('Usable share of the disk.'), 0.6, 1),
+  shardsPerServer: labeled.count(
+    l10n.t('Shards per server'),
+    l10n.t('Number of shards on each server.'),
+    { max: 10_000, default: 10 },
+  ),
+  connections: labeled.whole(
+    l10n.t('Connections'),
+    l10n.t('Total client pool connections. 0 means enough.'),
+    { max: 1e6, default: 0 },
+  ),
+} as const;
+
 /** Upper bound on the size of a cache item or message, in bytes. */
 const MAX_ITEM = 1e8;
 

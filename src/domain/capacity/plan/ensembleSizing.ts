@@ -1,18 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import { GIB, short } from '../../common/numbers';
 import { isProblems, problem, type Problem, type Result } from '../../common/problem';
-import { describeFiles, estimateDisk } from '../ensemble/disk';
+import { describeFiles, estimateDisk, slowQuorumProbability } from '../ensemble/disk';
 import { estimateElections } from '../ensemble/elections';
 import { estimateHeap, MAX_HEAP } from '../ensemble/heap';
 import { checkPlanLimits } from '../ensemble/limitChecks';
 import type { ServerLoad } from '../ensemble/serverLoad';
-import { slowQuorumProbability } from '../ensemble/snapshotInterference';
-import { type Timeouts, deriveTimeouts } from '../ensemble/timeouts';
+import { deriveTimeouts, type Timeouts } from '../ensemble/timeouts';
 import type { Goal } from '../goal';
-import { servingServers } from '../inputs/hardware/throughput';
+import { servingServers } from '../inputs/costs';
 import type { EnsembleInput } from '../inputs/inputFields';
-import { znodeCount } from '../load/znodes';
-import type { ZooKeeperLoad } from '../load/zooKeeperLoad';
+import { znodeCount, type ZooKeeperLoad } from '../load/zooKeeperLoad';
 import type { EnsembleShape } from './ensembleShape';
 import { chooseMachine, type Machine } from './machine';
 

@@ -2,17 +2,20 @@ import * as l10n from '@vscode/l10n';
 import { isProblems, problem, type Result } from '../../common/problem';
 import type { Goal } from '../goal';
 import type { PlanInput } from '../inputs/inputFields';
-import { toZooKeeperLoad, computeProfileLoads } from '../load/profiles/profiles';
+import { computeProfileLoads, toZooKeeperLoad } from '../load/profiles/profiles';
 import {
   AVERAGE_WRITE_SHARE,
-  NO_LOAD,
   combineLoads,
+  NO_LOAD,
   type ZooKeeperLoad,
 } from '../load/zooKeeperLoad';
-import type { PoolChoice } from '../pool/instances';
+import type { PoolChoice } from '../pool/sizing';
+import { cacheDemand } from '../workloads/cache';
+import { databaseDemand } from '../workloads/database';
 import type { Demand } from '../workloads/demand';
 import { membershipLoad } from '../workloads/membershipLoad';
-import { computeDemand } from '../workloads/scenario';
+import { metadataDemand } from '../workloads/metadata';
+import { queueDemand } from '../workloads/queue';
 import { checkEnsembleGoals } from './ensembleGoals';
 import { type EnsembleShape, type KnownShape, shapeEnsemble } from './ensembleShape';
 import { type EnsembleSizing, sizeEnsemble } from './ensembleSizing';
@@ -148,4 +151,27 @@ function computeZooKeeperLoad(
   const ofPool = combineLoads(demand.zooKeeper(servers), all);
   if (pool === undefined) return ofPool;
   return combineLoads(membershipLoad(coordination, servers, coordination.clients), ofPool);
+}
+
+/**
+ * Computes the demand of the plan's pool workload, with rates scaled by `loadFactor`. Reuses
+ * expensive results from `before`.
+ */
+export function computeDemand(
+  { uses, ensemble, coordination }: PlanInput,
+  loadFactor: number,
+  before?: Demand,
+): Result<Demand | undefined> {
+  const { cache, metadata, queue, database } = uses;
+  if ([cache, metadata, queue, database].filter(Boolean).length > 1) {
+    const message = l10n.t(
+      'A plan covers only one use: cache, metadata, queue or database. Make a plan for each.',
+    );
+    return [problem('severalPools', 'uses', message)];
+  }
+  if (cache) return cacheDemand(cache, loadFactor, before?.itemsHeld);
+  if (metadata) return metadataDemand(metadata, ensemble, coordination.clients, loadFactor);
+  if (queue) return queueDemand(queue, loadFactor);
+  const { serverMtbfHours: up, serverMttrHours: down } = ensemble;
+  return database && databaseDemand(database, loadFactor, down / (up + down));
 }

@@ -5,8 +5,7 @@ import { isProblems, type Result } from '../../common/problem';
 import { DEFAULT_CLIENTS_PER_ADDRESS } from '../inputs/ensembleFields';
 import type { PlanInput } from '../inputs/inputFields';
 import { growUses } from '../load/profiles/profiles';
-import { computeDemand } from '../workloads/scenario';
-import { completeWorkload, evaluateEnsemble, type Evaluation } from './evaluate';
+import { completeWorkload, computeDemand, evaluateEnsemble, type Evaluation } from './evaluate';
 
 export interface Headroom {
   /** The largest multiple of the stated load that meets every goal. At least 1. */

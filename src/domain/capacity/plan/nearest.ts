@@ -1,5 +1,5 @@
-import { findSmallest } from '../../common/findSmallest';
 import { isProblems, type Problem } from '../../common/problem';
+import { findSmallest } from '../../common/roots';
 import type { Goal } from '../goal';
 import type { PlanInput } from '../inputs/inputFields';
 import { findLayout } from './ensembleShape';

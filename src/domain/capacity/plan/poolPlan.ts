@@ -4,8 +4,13 @@ import { isProblems, type Result } from '../../common/problem';
 import { findPreset } from '../../rings/placement/presets';
 import { checkGoal, type Goal } from '../goal';
 import { type PlanInput, type PoolInput, poolUse } from '../inputs/inputFields';
-import { findCheapestPool, type PoolChoice } from '../pool/instances';
-import { hotShareOfServer, poolState, sizePool } from '../pool/sizing';
+import {
+  findCheapestPool,
+  hotShareOfServer,
+  type PoolChoice,
+  poolState,
+  sizePool,
+} from '../pool/sizing';
 import { capSpread, exactImbalance, modelSpread, type Spread } from '../pool/spread';
 import { about, AT_MOST, EXACT, type PlanReportBuilder } from '../result';
 import type { Demand } from '../workloads/demand';

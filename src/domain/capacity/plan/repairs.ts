@@ -2,7 +2,7 @@ import { GIB, MIB } from '../../common/numbers';
 import { MAX_VOTERS } from '../../common/quorum';
 import { evaluateLayout } from '../ensemble/layouts';
 import { withHeadroom } from '../ensemble/limitTable';
-import { DISKS } from '../inputs/hardware/presets';
+import { DISKS } from '../inputs/costs';
 import type { PlanInput } from '../inputs/inputFields';
 import { failureRates, NETWORKS } from './ensembleShape';
 import { MEMORY_SIZES } from './machine';

@@ -1,9 +1,7 @@
 import { tailQuantile } from '../../common/roots';
 import type { Cdf } from '../ensemble/orderStatistic';
 import type { PoolInput } from '../inputs/inputFields';
-import { mgcWaitQuantile } from '../queueing/mgc';
-import { solveMmc } from '../queueing/mmc';
-import { supermarketResponse } from '../queueing/supermarket';
+import { mgcWaitQuantile, solveMmc, supermarketResponse } from '../queueing/openQueues';
 import type { Spread } from './spread';
 
 /**

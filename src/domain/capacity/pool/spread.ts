@@ -8,7 +8,7 @@ import { findDefinition } from '../../rings/placement/presets';
 import type { Definition, Routing } from '../../rings/placement/presets/rules';
 import type { Options, Server } from '../../rings/placement/types';
 import { resolveOptions } from '../../rings/placement/validate';
-import { EVEN_SHARDS } from '../inputs/poolPlacements';
+import { EVEN_SHARDS } from '../inputs/poolFields';
 
 /** How requests are spread over the servers of a pool. */
 export interface Spread {

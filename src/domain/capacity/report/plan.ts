@@ -9,9 +9,7 @@ import type { Machine } from '../plan/machine';
 import { reportPool } from '../plan/poolPlan';
 import { type PlanNote, PlanReportBuilder, type PlanResult } from '../result';
 import { roundDeep } from '../rounding';
-import { reportShape } from './ensembleResults';
-import { reportLoad } from './loadResults';
-import { reportSizing } from './sizingResults';
+import { reportLoad, reportShape, reportSizing } from './results';
 
 /**
  * The output of the planner. Numbers are rounded to six digits so that the same inputs always

@@ -1,10 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { displayWidth, padToWidth } from '../../common/columns';
-import { describeAnswer, listAssumptions } from './answer';
+import { describeAnswer, describeTiles, listAssumptions } from './answer';
 import { describeNearest, formatNearest } from './nearestText';
 import type { Plan, PlanFacts } from './plan';
 import { describeGoals, formatGoalValues, groupResults } from './resultText';
-import { describeTiles } from './tiles';
 
 interface TextOptions {
   /** Adds every goal, and how the results were calculated. */

@@ -2,12 +2,11 @@ import * as l10n from '@vscode/l10n';
 import { isProblems, type Problem } from '../../common/problem';
 import { parsePlan, type PlanDocument } from '../plan/document';
 import { fieldAt, parseFieldPath } from '../plan/paths';
-import { describeAnswer, listAssumptions } from './answer';
+import { describeAnswer, describeTiles, listAssumptions } from './answer';
 import { traceLatency } from './latencyCurve';
 import { describeNearest } from './nearestText';
 import { planFacts, type PlanFacts } from './plan';
 import { describeGoals, formatGoalValues, groupResults } from './resultText';
-import { describeTiles } from './tiles';
 import type { ReportCurve, ReportNearest, ReportPlan, ReportProblems } from './types';
 
 const MAX_SOURCE = 300;

@@ -1,15 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import { bytes, percent, short } from '../../common/numbers';
 import { problem, type Result } from '../../common/problem';
-import { YEAR_MINUTES } from '../ensemble/availability';
 import { atLeast, binomial } from '../ensemble/binomial';
+import { YEAR_MINUTES } from '../ensemble/layouts';
 import { delayed, kthFastest, quantile } from '../ensemble/orderStatistic';
 import { checkGoal } from '../goal';
 import type { InputOf } from '../inputs/inputFields';
 import { NO_LOAD } from '../load/zooKeeperLoad';
-import type { PoolChoice } from '../pool/instances';
 import { responseDistribution } from '../pool/response';
-import { poolState } from '../pool/sizing';
+import { type PoolChoice, poolState } from '../pool/sizing';
 import { about, type PlanReportBuilder } from '../result';
 import { ceilSignificant } from '../rounding';
 import { copiesText, type Demand, replicaConstraint, storageConstraint } from './demand';

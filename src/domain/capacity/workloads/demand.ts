@@ -2,8 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { bytes } from '../../common/numbers';
 import type { Goal } from '../goal';
 import type { ZooKeeperLoad } from '../load/zooKeeperLoad';
-import type { InstanceType, PoolChoice } from '../pool/instances';
-import type { Constraint } from '../pool/sizing';
+import type { Constraint, InstanceType, PoolChoice } from '../pool/sizing';
 import type { Spread } from '../pool/spread';
 import type { PlanReportBuilder } from '../result';
 

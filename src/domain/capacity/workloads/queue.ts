@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { findSmallest } from '../../common/findSmallest';
 import { bytes, short } from '../../common/numbers';
 import { isProblems, problem, type Result } from '../../common/problem';
+import { findSmallest } from '../../common/roots';
 import type { InputOf } from '../inputs/inputFields';
 import { NO_LOAD, type ZooKeeperLoad } from '../load/zooKeeperLoad';
-import { mgcWaitQuantile } from '../queueing/mgc';
+import { mgcWaitQuantile } from '../queueing/openQueues';
 import { about } from '../result';
 import { copiesText, type Demand, EVENLY, replicaConstraint, storageConstraint } from './demand';
 

@@ -7,7 +7,7 @@ import { computeProfileLoads, type NamedLoad } from '../../capacity/load/profile
 import { DOCUMENT_VERSION, readPlan } from '../../capacity/plan/document';
 import type { InputChange } from '../../capacity/plan/edit';
 import { fieldAt, parseFieldPath, pathText, withValueAt } from '../../capacity/plan/paths';
-import { type Throughput, throughputInputs } from '../../capacity/plan/throughputInputs';
+import { type Throughput, throughputInputs } from '../../capacity/plan/throughput';
 import { planFacts } from '../../capacity/report/plan';
 import { sumOf } from '../../common/arithmetic';
 import { MAX_TEXT } from '../../common/fields/fields';

@@ -1,8 +1,10 @@
 /** Decides a znode's placement from its data, by the case that its format declares. */
 import * as l10n from '@vscode/l10n';
 import { type ApplicationTree, UnreadableZnode } from '../../applications/common/applicationTree';
-import type { ChildInput } from '../../applications/common/memberFormat';
+import type { ChildInput, MembershipInput } from '../../applications/common/memberFormat';
+import { facts, listNames } from '../../applications/common/text';
 import { isDubboInstance } from '../../applications/curator/members';
+import { parseServerset } from '../../applications/serverset';
 import { displayName } from '../../znodes/displayName';
 import type { ZPath } from '../../znodes/path';
 import { findDefinition } from '../placement/presets';
@@ -10,9 +12,9 @@ import type { Server } from '../placement/types';
 import { validateServers } from '../placement/validate';
 import type { ApplicationFacts, ApplicationRing, ConsumerSettings } from './applicationRing';
 import { readDubboRing } from './dubboRing';
-import { toFinagleRing } from './finagleRing';
 import { readKafkaRing } from './kafkaRing';
 import { getFormat, type MembershipKind } from './kinds';
+import type { RegisteredServer } from './parse';
 import { readSolrRing } from './solrRing';
 
 /** A znode's ring, and its format if one was recognized. */
@@ -112,4 +114,45 @@ export function assumePreset(servers: readonly Server[]): string {
 function accepts(preset: string, servers: readonly Server[]): boolean {
   const definition = findDefinition(preset);
   return definition !== undefined && validateServers(definition, servers).length === 0;
+}
+
+/**
+ * Returns the ring that Finagle's memcached client builds from a serverset
+ * (`HashRingNodeManager`). It hashes a member's shard ID, or its host if it has none, and rounds its
+ * weight down. A member whose weight becomes 0 gets no points, but still counts when the others'
+ * points are computed. The Redis and Thrift clients hash keys with MurmurHash3 instead of MD5.
+ * @param ring the members that were parsed from `input`
+ */
+function toFinagleRing(ring: ApplicationRing, input: MembershipInput): ApplicationRing {
+  const light = new Set(
+    parseServerset(input, () => {})
+      .filter(({ draft }) => draft.state === undefined && Number(draft.weight ?? 1) < 1)
+      .map(({ child }) => child.name),
+  );
+  const weightless = ring.members.filter(({ child }) => light.has(child));
+  const roundDown = ({ weight, ...member }: RegisteredServer): RegisteredServer =>
+    light.has(member.child)
+      ? { ...member, down: true, state: 'draining' }
+      : { ...member, ...(weight !== undefined && weight >= 1 && { weight: Math.floor(weight) }) };
+  const text = ring.members.every(({ name }) => name !== undefined)
+    ? l10n.t(
+        'ZooKeeper doesn’t say which client is used. Finagle’s memcached client hashes these shard IDs.',
+      )
+    : l10n.t(
+        'ZooKeeper doesn’t say which client is used. Without a shard ID, Finagle’s memcached client hashes the host name that it resolves.',
+      );
+  return {
+    ...ring,
+    members: ring.members.map(roundDown),
+    program: { preset: 'finagle-ketama', options: { weightless: weightless.length } },
+    basis: { text, isAssumed: true },
+    notes: facts(
+      ...(ring.notes ?? []),
+      weightless.length > 0 &&
+        l10n.t(
+          'Finagle rounds weights down, so these get no keys: {0}.',
+          listNames(weightless.map(({ address }) => address)),
+        ),
+    ),
+  };
 }

@@ -1,7 +1,12 @@
 import type { ChildInput, MemberFormat } from '../../applications/common/memberFormat';
 import type { ZPath } from '../../znodes/path';
-import { ADDRESS_NAMES, ADDRESS_VALUES } from './generic';
-import { APPLICATION_FORMATS, getFormat, type MembershipKind } from './kinds';
+import {
+  ADDRESS_NAMES,
+  ADDRESS_VALUES,
+  APPLICATION_FORMATS,
+  getFormat,
+  type MembershipKind,
+} from './kinds';
 
 /**
  * Maximum fraction of children that can fail to match, so a stray znode doesn't defeat detection.

@@ -32,8 +32,7 @@ import {
   type PlacementBasis,
 } from './applicationRing';
 import { describeReleases, hashingOf, releaseOf } from './dubboReleases';
-import type { RegisteredServer } from './member';
-import { parseMembers } from './parse';
+import { parseMembers, type RegisteredServer } from './parse';
 
 /** Every rule is tested against every provider, on the extension host. */
 const MAX_RULES = 200;

@@ -22,9 +22,8 @@ import { formatCount } from '../../common/numbers';
 import { encodeUtf8 } from '../../common/textCoding';
 import { compareNames } from '../../znodes/names';
 import { ROOT, type ZPath } from '../../znodes/path';
-import { MAX_MEMBERS, type ApplicationRing } from './applicationRing';
-import type { RegisteredServer } from './member';
-import { parseMembers } from './parse';
+import { type ApplicationRing, MAX_MEMBERS } from './applicationRing';
+import { parseMembers, type RegisteredServer } from './parse';
 
 /** Each partition takes one of a ring's 5,000 watched reads. The rest are for the brokers. */
 export const MAX_PARTITIONS = 4_000;

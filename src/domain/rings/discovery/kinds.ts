@@ -1,6 +1,83 @@
+import * as l10n from '@vscode/l10n';
+import type { JsonObject } from '../../../base/json';
 import { APPLICATIONS } from '../../applications/applications';
-import type { MemberFormat } from '../../applications/common/memberFormat';
-import { ADDRESS_NAMES, ADDRESS_VALUES } from './generic';
+import { field, readObject } from '../../applications/common/json';
+import type { ChildInput, MemberDraft, MemberFormat } from '../../applications/common/memberFormat';
+import { invalid, isProblems, type Result } from '../../common/problem';
+import { decodeUtf8 } from '../../common/textCoding';
+import { parseAddress, toAddress } from '../../znodes/connection/address';
+
+const ADDRESS_FIELDS = ['address', 'addr', 'host', 'hostname', 'ip', 'endpoint', 'server'];
+
+/** Parses a child named `host:port`. */
+function parseAddressName({ name }: ChildInput): Result<MemberDraft> {
+  const address = parseAddress(name);
+  return address === undefined ? invalid(l10n.t('not host:port')) : { address };
+}
+
+/** Parses a child whose data is `host:port`, or JSON with an address in one of `ADDRESS_FIELDS`. */
+function parseJson({ data }: ChildInput): Result<MemberDraft> {
+  const plain = plainAddress(data);
+  if (plain !== undefined) return { address: plain };
+  const object = readObject(data);
+  if (isProblems(object)) return object;
+  const address = findAddress(object);
+  if (address === undefined) {
+    return invalid(
+      l10n.t('neither host:port nor a host and "port" in any of {0}', ADDRESS_FIELDS.join(', ')),
+    );
+  }
+  return {
+    address,
+    weight: field(object, 'weight'),
+    name: toNonEmptyString(field(object, 'name')),
+    id: parseId(field(object, 'id')),
+    zone: toNonEmptyString(field(object, 'zone')),
+  };
+}
+
+/** The fallback for children named `host:port`. */
+export const ADDRESS_NAMES: MemberFormat = {
+  kind: 'addressNames',
+  label: () => l10n.t('Addresses as names'),
+  placement: 'unknown',
+  isMember: (name) => parseAddress(name) !== undefined,
+  needsData: false,
+  parse: parseAddressName,
+};
+
+/** The fallback for children whose data contains an address. */
+export const ADDRESS_VALUES: MemberFormat = {
+  kind: 'json',
+  label: () => 'JSON',
+  placement: 'unknown',
+  isRegistration: (data) => !isProblems(parseJson({ name: '', data })),
+  needsData: true,
+  parse: parseJson,
+};
+
+function plainAddress(data: Uint8Array | undefined): string | undefined {
+  if (data === undefined || data.length > 300) return undefined;
+  return parseAddress(decodeUtf8(data)?.trim());
+}
+
+function findAddress(object: JsonObject): string | undefined {
+  for (const name of ADDRESS_FIELDS) {
+    const value = field(object, name);
+    const address = parseAddress(value) ?? toAddress(value, field(object, 'port'));
+    if (address !== undefined) return address;
+  }
+  return undefined;
+}
+
+function toNonEmptyString(value: unknown): string | undefined {
+  return typeof value === 'string' && value !== '' ? value : undefined;
+}
+
+function parseId(value: unknown): number | undefined {
+  const id = typeof value === 'string' && /^\d{1,10}$/.test(value) ? Number(value) : value;
+  return typeof id === 'number' && Number.isSafeInteger(id) ? id : undefined;
+}
 
 /** The `kind` of a membership format. */
 export type MembershipKind = MemberFormat['kind'];

@@ -8,15 +8,15 @@ import {
   type Shard,
 } from '../../applications/solr/read';
 import {
-  parseNodeName,
   type CollectionState,
+  parseNodeName,
   type ShardState,
 } from '../../applications/solr/state';
 import { formatCount } from '../../common/numbers';
 import { displayName } from '../../znodes/displayName';
 import { baseName, parentPath, type ZPath } from '../../znodes/path';
-import { MAX_MEMBERS, type ApplicationRing } from './applicationRing';
-import type { RegisteredServer } from './member';
+import { type ApplicationRing, MAX_MEMBERS } from './applicationRing';
+import type { RegisteredServer } from './parse';
 
 const MAX_NAME_LENGTH = 60;
 const MAX_LISTED_REPLICAS = 20;

@@ -1,14 +1,18 @@
 import { randomBytes } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
+import type { Throughput } from '../../../domain/capacity/plan/throughput';
+import { isProblems } from '../../../domain/common/problem';
 import { childPath, ROOT, type ZPath } from '../../../domain/znodes/path';
+import { parseDynamicConfig } from '../../../zk/admin/dynamicConfig';
 import type { ZkClient, ZkReader } from '../../../zk/api/client';
 import type { ClientOptions } from '../../../zk/api/clientOptions';
+import { parseConnectString } from '../../../zk/api/connectString';
 import { ZkError } from '../../../zk/api/errors';
 import { waitForFirstConnection } from '../../../zk/engine/firstConnection';
 import { ZkSession } from '../../../zk/engine/session';
 import { resolveSettings } from '../../../zk/engine/settings';
-import { LoadGenerator, type GeneratorOptions } from './generator';
+import { type GeneratorOptions, LoadGenerator, type LoadRates } from './generator';
 import { type LoadContents, LoadZnodes } from './loadZnodes';
 
 /** Returns a unique, random parent path for a load run. */
@@ -72,4 +76,51 @@ async function clear(znodes: LoadZnodes, client: ZkClient, attempts = 6): Promis
     return attempts > 1 ? clear(znodes, client, attempts - 1) : error;
   }
   return undefined;
+}
+
+interface ThroughputOptions extends LoadContents, Omit<GeneratorOptions, keyof LoadRates> {
+  /** Called before the reads, and before the writes. Each takes half of `seconds`. */
+  readonly onPhase: (rates: LoadRates) => void;
+}
+
+export interface ThroughputResult extends Throughput {
+  /** Whether the generator was the bottleneck, so that the servers may handle more. */
+  readonly isLowerBound: boolean;
+}
+
+/**
+ * Saturates running servers with reads and then with writes, below a znode that is deleted
+ * afterward. It never stops a server. Returns undefined if it was canceled or a request failed,
+ * because the rates then say nothing about the servers' capacity.
+ */
+export async function measureThroughput(
+  client: ZkClient,
+  link: ClientOptions,
+  options: ThroughputOptions,
+): Promise<ThroughputResult | undefined> {
+  const at = Date.now();
+  const servers = await countServers(client, link);
+  const served = { reads: 0, writes: 0 };
+  let isLowerBound = false;
+  for (const kind of ['reads', 'writes'] as const) {
+    const rates = { reads: 0, writes: 0, [kind]: Infinity };
+    options.onPhase(rates);
+    const report = await runLoad(client, link, createLoadPath(), {
+      ...options,
+      ...rates,
+      seconds: options.seconds / 2,
+    });
+    served[kind] = report[kind].served;
+    if (options.signal.aborted || report.errors > 0 || !(served[kind] > 0)) return undefined;
+    isLowerBound ||= report.generator.isSaturated;
+  }
+  return { at, ...served, servers, isLowerBound };
+}
+
+/** One name in a connect string can stand for several servers, so the member list comes first. */
+async function countServers(client: ZkClient, { connectString }: ClientOptions): Promise<number> {
+  const { data } = await client.getConfig().catch(() => ({ data: new Uint8Array(0) }));
+  const address = parseConnectString(connectString);
+  const { members } = parseDynamicConfig(Buffer.from(data).toString());
+  return members.length || (isProblems(address) ? 1 : address.hosts.length);
 }

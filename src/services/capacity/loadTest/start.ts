@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import { UserError } from '../../../base/userError';
 import type { Texts } from '../../../domain/common/language';
 import type { ClientOptions } from '../../../zk/api/clientOptions';
-import type { ThroughputResult } from './throughput';
+import type { ThroughputResult } from './runLoad';
 
 export interface LoadTestInput {
   readonly link: Omit<ClientOptions, 'logger'>;

@@ -2,8 +2,8 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { messageOf } from '../../../base/assert';
 import { setLanguage } from '../../../domain/common/language';
 import { createNodeClient } from '../../../zk/engine/nodeClient';
+import { measureThroughput } from './runLoad';
 import type { LoadTestInput, LoadTestMessage, LoadTestResult } from './start';
-import { measureThroughput } from './throughput';
 
 /**
  * The load test's worker thread, which keeps the load generator and the main thread from slowing

@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import { UserError } from '../../../base/userError';
 import type { ConfigTarget } from '../../../domain/capacity/config/common/file';
 import { type ConfigChanges, configChanges } from '../../../domain/capacity/config/configChanges';
-import type { FileChange } from '../../../domain/capacity/config/merge/changes';
+import type { FileChange } from '../../../domain/capacity/config/merge/merge';
 import { findOtherPlan, toConfigFolder } from '../../../domain/capacity/config/planFolder';
 import { parsePlanHost } from '../../../domain/capacity/inputs/hosts';
 import { parsePlan } from '../../../domain/capacity/plan/document';

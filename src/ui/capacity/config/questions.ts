@@ -5,7 +5,7 @@ import { relativeFolder } from '../../../domain/capacity/config/common/inside';
 import { isName } from '../../../domain/capacity/config/common/names';
 import { parseHosts } from '../../../domain/capacity/config/common/servers';
 import { configChanges, findEnsembleName } from '../../../domain/capacity/config/configChanges';
-import type { FileChange } from '../../../domain/capacity/config/merge/changes';
+import type { FileChange } from '../../../domain/capacity/config/merge/merge';
 import { defaultFolder, findOtherPlan } from '../../../domain/capacity/config/planFolder';
 import { findTlsFile } from '../../../domain/capacity/config/write';
 import { hasRunningServers } from '../../../domain/capacity/inputs/inputFields';

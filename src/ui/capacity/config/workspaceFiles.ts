@@ -3,10 +3,11 @@ import * as vscode from 'vscode';
 import { messageOf } from '../../../base/assert';
 import { UserError } from '../../../base/userError';
 import { escapesFolder } from '../../../domain/capacity/config/common/inside';
-import type { FileChange } from '../../../domain/capacity/config/merge/changes';
+import type { FileChange } from '../../../domain/capacity/config/merge/merge';
 import { decodeTextFile } from '../../../domain/common/textFile';
+import { VirtualDocuments } from '../../shared/host/virtualDocuments';
 import { checkWorkspacePath, resolveLocalPath } from '../../shared/host/workspaceFiles';
-import { Preview } from './preview';
+import { plainText } from '../../shared/text/plainText';
 import type { ConfigFolder } from './questions';
 
 /** Generated files are never this large. */
@@ -145,3 +146,57 @@ async function checkEncoding(uri: vscode.Uri): Promise<void> {
     throw new UserError(`${uri.path}: ${messageOf(cause)}`, { cause });
   }
 }
+
+/** The URI scheme for previews of unwritten files. */
+const SCHEME = 'zkplan-preview';
+
+/** Shows diffs between existing and generated files. Disposing it closes them. */
+class Preview implements vscode.Disposable {
+  private readonly documents = new VirtualDocuments(SCHEME);
+  private count = 0;
+
+  constructor(private readonly uriOf: (path: string) => vscode.Uri) {}
+
+  async show(changes: readonly FileChange[]): Promise<void> {
+    const [first] = changes;
+    if (first === undefined) return;
+    if (changes.length === 1) return this.showOne(first);
+    const resources = changes.map((change) => {
+      const uri = this.uriOf(change.path);
+      return [uri, change.kind === 'new' ? undefined : uri, this.planned(change)];
+    });
+    await vscode.commands.executeCommand('vscode.changes', multiTitle(), resources);
+  }
+
+  dispose(): void {
+    // The tab API does not expose a multi-file diff's URIs.
+    this.documents.closeTabs(({ label }) => label.startsWith(multiTitle()));
+    this.documents.dispose();
+  }
+
+  private async showOne(change: FileChange): Promise<void> {
+    const uri = this.uriOf(change.path);
+    const options = { preview: true, preserveFocus: true };
+    if (change.kind === 'unchanged' || change.kind === 'foreign') {
+      await vscode.commands.executeCommand('vscode.open', uri, options);
+      return;
+    }
+    const planned = this.planned(change);
+    const title = plainText(l10n.t('{0} (now ← as planned)', change.path));
+    const before = change.kind === 'new' ? this.add(change.path, '') : uri;
+    await vscode.commands.executeCommand('vscode.diff', before, planned, title, options);
+  }
+
+  private planned(change: FileChange): vscode.Uri {
+    return this.add(change.path, 'text' in change ? change.text : '');
+  }
+
+  /** Gives each preview a unique URI, since earlier previews may still be open. */
+  private add(path: string, text: string): vscode.Uri {
+    const query = String(++this.count);
+    // Use the file's real path, or VS Code would show the diff as a rename.
+    return this.documents.add({ path: this.uriOf(path).path, query }, text);
+  }
+}
+
+const multiTitle = (): string => l10n.t('Files as Planned');

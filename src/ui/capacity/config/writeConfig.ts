@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { UserError } from '../../../base/userError';
 import { SERVER_TARGETS } from '../../../domain/capacity/config/common/file';
 import { defaultEnsembleName } from '../../../domain/capacity/config/common/names';
-import type { FileChange } from '../../../domain/capacity/config/merge/changes';
+import type { FileChange } from '../../../domain/capacity/config/merge/merge';
 import { findPlanFolder } from '../../../domain/capacity/config/planFolder';
 import { readPlanFacts } from '../../../domain/capacity/report/plan';
 import { inEnglish } from '../../../domain/common/language';

@@ -6,8 +6,8 @@ import {
 } from '../../../../src/cli/rings/placementArguments';
 import { UsageError } from '../../../../src/cli/shared/command';
 import { ENSEMBLE_OPTIONS, parseConnectionOptions } from '../../../../src/cli/shared/ensemble';
-import { parseServerList } from '../../../../src/domain/rings/parseChoices';
 import type { Preset } from '../../../../src/domain/rings/placement/types';
+import { parseServerList } from '../../../../src/domain/rings/ringFields';
 
 const preset = {
   id: 'made-up',

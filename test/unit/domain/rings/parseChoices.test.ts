@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { setLanguage } from '../../../../src/domain/common/language';
-import { parseChoice, parseChoices } from '../../../../src/domain/rings/parseChoices';
+import { parseChoice, parseChoices } from '../../../../src/domain/rings/ringFields';
 
 describe('ring settings', () => {
   it('parses valid settings unchanged', () => {

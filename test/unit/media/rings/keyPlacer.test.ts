@@ -1,6 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { KeyPlacer, toKeyBytes, keyToText } from '../../../../media/rings/keyPlacer';
-import type { PlaceInput } from '../../../../media/rings/placerMessages';
+import {
+  KeyPlacer,
+  keyToText,
+  type PlaceInput,
+  toKeyBytes,
+} from '../../../../media/rings/keyPlacer';
 import { encodeUtf8 } from '../../../../src/domain/common/textCoding';
 import { zipf } from '../../../../src/domain/rings/placement/balance';
 import type { RingKeyList } from '../../../../src/protocol/ring';

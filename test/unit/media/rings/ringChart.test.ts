@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type Arc, layOutArcs } from '../../../../media/rings/arcs';
 import { computeDistribution, type Distribution } from '../../../../media/rings/distribution';
-import { KeyPlacer } from '../../../../media/rings/keyPlacer';
-import type { KeySummary } from '../../../../media/rings/placerMessages';
+import { KeyPlacer, type KeySummary } from '../../../../media/rings/keyPlacer';
 import { explainRing, explainWeight, summarizeRing } from '../../../../media/rings/summary';
 import { sumOf } from '../../../../src/domain/common/arithmetic';
 import type { RingChoices } from '../../../../src/domain/rings/choices';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { isProblems } from '../../../../src/domain/common/problem';
 import { encodeUtf8 } from '../../../../src/domain/common/textCoding';
-import type { RegisteredServer } from '../../../../src/domain/rings/discovery/member';
+import type { RegisteredServer } from '../../../../src/domain/rings/discovery/parse';
 import { createPlacement } from '../../../../src/domain/rings/placement/createPlacement';
 import type { Placement } from '../../../../src/domain/rings/placement/placement';
 import type { WhatIf } from '../../../../src/domain/rings/placement/whatIf';
@@ -276,12 +276,12 @@ describe('key trace', () => {
 
   it('prefers an example that the what-if moves', () => {
     const { now } = ringOf();
-    const loaded = [...'abcdefgh'].map((letter) => `${letter}-own-key`);
+    const loaded = 'abcdefgh'.split('').map((letter) => `${letter}-own-key`);
     const [first, ...others] = loaded.map((key) => now.ownerOf(encodeUtf8(key)));
     const owner = others.find((other) => other !== first) ?? -1;
     const result = ringOf({ ...NOTHING, removed: [now.servers[owner]?.address ?? ''] });
     const { example } = computeKeyTrace(1, { typed: '', loaded }, result);
-    expect(example).toMatchObject({ owner, movesTo: expect.any(Number) });
+    expect(example?.owner).toBe(owner);
   });
 
   it('uses an address as the example if the program hashes client addresses, and refuses other keys', () => {

@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { RegisteredServer } from '../../../../src/domain/rings/discovery/member';
-import { chooseLoad } from '../../../../src/ui/rings/loadQuestions';
-import { RingQuestions, type RingTexts } from '../../../../src/ui/rings/questions';
+import type { RegisteredServer } from '../../../../src/domain/rings/discovery/parse';
+import { chooseLoad, RingQuestions, type RingTexts } from '../../../../src/ui/rings/questions';
 import { ZkError } from '../../../../src/zk/api/errors';
-import { ScriptedUser, type Answer } from '../../../fakes/scriptedUser';
+import { type Answer, ScriptedUser } from '../../../fakes/scriptedUser';
 
 const FILES: Readonly<Record<string, string>> = {
   '/ws/servers.json': '[]',

@@ -15,8 +15,14 @@ import {
 import { reason, REGENERATED, yamlText } from '../common/text';
 import type { WriteResult } from '../common/writeResult';
 import { METRICS_PORT } from '../common/zooKeys';
-import { containerMerge, IMAGE, imageVariables, serversVariable, variableValue } from './container';
-import { containerServers } from './containerServers';
+import {
+  containerMerge,
+  containerServers,
+  IMAGE,
+  imageVariables,
+  serversVariable,
+  variableValue,
+} from './container';
 import { READY } from './kubernetesStatefulSet';
 import { planLine } from './zooCfg';
 

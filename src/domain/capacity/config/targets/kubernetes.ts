@@ -13,11 +13,11 @@ import type { ConfigKey } from '../common/zooKeys';
 import {
   containerMerge,
   type ContainerServer,
+  containerServers,
   imageVariables,
   serversVariable,
   type Variable,
 } from './container';
-import { containerServers } from './containerServers';
 import { volumeClaims } from './kubernetesClaims';
 import { disruptionBudget, networkPolicy, services } from './kubernetesServices';
 import {

@@ -8,8 +8,7 @@ import { block } from '../common/blocks';
 import { because } from '../common/facts';
 import type { ConfigFile, PreservedPart } from '../common/file';
 import { reason } from '../common/text';
-import { poolConfig, poolProgramOf } from './pool';
-import { HAPROXY_KEYS, NGINX_KEYS } from './poolWriters';
+import { HAPROXY_KEYS, NGINX_KEYS, poolConfig, poolProgramOf } from './pool';
 import { planLine } from './zooCfg';
 
 /** Default ports by pool workload, for servers without a known address. */

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { labeled } from '../../../common/fields/labeled';
+import { labeled } from '../../../common/fields/fields';
 import { documented, estimated, profile } from './profile';
 
 export const kafka = profile({

@@ -2,10 +2,10 @@ import {
   type Fields,
   type GroupField,
   type GroupOf,
+  labeled,
   type Optional,
   optional,
 } from '../../../common/fields/fields';
-import { labeled } from '../../../common/fields/labeled';
 import { AVERAGE_WRITE_SHARE, NO_LOAD, type ZooKeeperLoad } from '../zooKeeperLoad';
 import { clickhouse } from './clickhouse';
 import { curator } from './curator';

@@ -13,16 +13,15 @@ import {
   valueAt,
 } from '../../plan/paths';
 import type { ReportInput, ReportSentences } from '../types';
-import { choiceItems } from './choices';
-import { formatInput, formatPathLabel, headingOf } from './inputText';
-import { validateNumber, formatValidRange } from './numbers';
+import { choiceItems, formatInput, formatPathLabel, headingOf } from './inputText';
+import { formatValidRange, validateNumber } from './numbers';
 import {
   getPromptedInputs,
   getUsePath,
+  groupOfUse,
   titleOf,
   USE_NAMES,
   type UseName,
-  groupOfUse,
 } from './uses';
 
 /** Always shown, because the answer asks for it. */

@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { isObject } from '../../../../base/json';
-import { type Field, measureOf } from '../../../common/fields/fields';
+import { type ChoiceField, type Field, measureOf } from '../../../common/fields/fields';
 import { formatQuantity } from '../../../common/quantity';
-import { type FieldPath, fieldAt } from '../../plan/paths';
-import { choiceItems } from './choices';
+import { DISKS } from '../../inputs/costs';
+import { poolPlacements } from '../../inputs/poolFields';
+import { fieldAt, type FieldPath } from '../../plan/paths';
 
 /** Returns the fields along a path, outermost first. */
 const fieldsOn = (path: FieldPath) => path.map((_, at) => fieldAt(path.slice(0, at + 1)));
@@ -48,3 +49,32 @@ export function formatInput(path: FieldPath, field: Field, value: unknown): stri
       return typeof value === 'string' ? value : '';
   }
 }
+
+interface Choice {
+  readonly value: string;
+  readonly label: string;
+  readonly description?: string;
+  readonly detail?: string;
+}
+
+/** Returns the options for a choice input, labeled with their titles if available. */
+export function choiceItems(path: FieldPath, { values }: ChoiceField): Choice[] {
+  switch (path.at(-1)) {
+    case 'preset':
+      return poolPlacements
+        .filter(({ id, comparisonOnly }) => values.includes(id) && comparisonOnly !== true)
+        .map(({ id, title, program, description }) => ({
+          label: title,
+          description: program === title ? id : `${program} · ${id}`,
+          detail: description,
+          value: id,
+        }));
+    case 'logDevice':
+      return toChoices(DISKS.map(({ id, title }) => ({ id, title: title() })));
+    default:
+      return values.map((value) => ({ label: value, value }));
+  }
+}
+
+const toChoices = (all: readonly { id: string; title: string }[]): Choice[] =>
+  all.map(({ id, title }) => ({ label: title, description: id, value: id }));

@@ -7,12 +7,11 @@ import {
   fnv1Signed64,
   fnvUnits,
 } from '../hashes/fnv';
-import { jenkins } from '../hashes/jenkins';
 import type { Limbs } from '../hashes/limbs';
 import { md5Word, md5Words } from '../hashes/md5';
 import { murmur2Memcached, murmur3, murmur3Memcached } from '../hashes/murmur';
 import { murmur3x64 } from '../hashes/murmur64';
-import { hsieh, javaHashCode, oneAtATime } from '../hashes/simple';
+import { hsieh, javaHashCode, jenkins, oneAtATime } from '../hashes/simple';
 import { decodeKey } from '../hashes/words';
 import { xxHash64 } from '../hashes/xxHash64';
 import { hash32, type Hash32, hash64, type KeyHash32, type KeyHash64 } from './rules';

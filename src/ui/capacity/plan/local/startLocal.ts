@@ -1,4 +1,5 @@
-import { dirname, resolve } from 'node:path';
+import { readdir } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import { abortable } from '../../../../base/async';
@@ -13,7 +14,6 @@ import { Canceled } from '../../../shared/prompts/prompter';
 import type { Services } from '../../../shared/services';
 import { type ChoiceContext, chooseLaunches, type LocalProcess, type ServerLaunch } from './choice';
 import { type LocalServer, parseServerEntries } from './setup';
-import { startOrder } from './startOrder';
 
 /** A running server process that this window started. */
 export interface RunningProcess {
@@ -217,3 +217,38 @@ const serializeMembers = (members: readonly ServerEntry[]): string =>
         .map(({ id, line }) => [id, line.quorumPort, line.electionPort, line.role].join(':'))
         .sort()
         .join();
+
+/**
+ * Returns the highest zxid in a server's log and snapshot file names, or -1 if it has no such
+ * files.
+ */
+export async function newestZxid({ folder, dataDirs }: LocalServer): Promise<bigint> {
+  const paths = dataDirs.map((path) => join(folder, path, 'version-2'));
+  const names = await Promise.all(paths.map((path) => readdir(path).catch(() => [])));
+  return names
+    .flat()
+    .flatMap((name) => /^(?:log|snapshot)\.([\da-f]{1,16})\b/.exec(name)?.[1] ?? [])
+    .map((digits) => BigInt(`0x${digits}`))
+    .reduce((max, zxid) => (zxid > max ? zxid : max), -1n);
+}
+
+/**
+ * Splits servers into groups, each to be started once the previous group is serving. Any majority
+ * can elect a leader, and the other servers then discard transactions that the leader lacks. So the
+ * first group is a bare majority made up of the voters with the newest data.
+ */
+export function startOrder(
+  servers: readonly LocalServer[],
+  zxidOf: (server: LocalServer) => bigint,
+): readonly (readonly LocalServer[])[] {
+  if (servers.every((server) => zxidOf(server) < 0n)) return [servers];
+  const voters = new Set(
+    servers[0]?.members.flatMap(({ id, line }) => (line.role === 'participant' ? String(id) : [])),
+  );
+  const first = servers
+    .filter(({ id }) => voters.has(id))
+    .sort((a, b) => Number(zxidOf(b) - zxidOf(a)))
+    .slice(0, Math.floor(voters.size / 2) + 1);
+  const rest = servers.filter((server) => !first.includes(server));
+  return [first, rest].filter((group) => group.length > 0);
+}

@@ -10,16 +10,39 @@ import {
   valueAt,
 } from '../../../../domain/capacity/plan/paths';
 import { describeWhatToBuild } from '../../../../domain/capacity/report/answer';
-import { formatInput, formatPathLabel } from '../../../../domain/capacity/report/inputs/inputText';
-import { USE_NAMES } from '../../../../domain/capacity/report/inputs/uses';
+import {
+  choiceItems,
+  formatInput,
+  formatPathLabel,
+} from '../../../../domain/capacity/report/inputs/inputText';
+import {
+  formatTypicalRange,
+  formatValidRange,
+  validateNumber,
+} from '../../../../domain/capacity/report/inputs/numbers';
+import {
+  describeUse,
+  groupOfUse,
+  titleOf,
+  USE_NAMES,
+  type UseName,
+} from '../../../../domain/capacity/report/inputs/uses';
 import { describeNearest } from '../../../../domain/capacity/report/nearestText';
 import { formatGoalValues } from '../../../../domain/capacity/report/resultText';
 import type { ReportNearest } from '../../../../domain/capacity/report/types';
 import { wrapLine } from '../../../../domain/common/columns';
+import { measureOf } from '../../../../domain/common/fields/fields';
 import { isProblems, type Problem } from '../../../../domain/common/problem';
+import { parseQuantity } from '../../../../domain/common/quantity';
 import { type PickItem, type PromptHeader, WentBack } from '../../../shared/prompts/prompter';
-import { askInput, useQuestion } from './askInput';
-import { addWorkload, askedLeaves, type PlanWizard, readInputs, storeAnswer } from './draft';
+import {
+  addWorkload,
+  askedLeaves,
+  currentValue,
+  type PlanWizard,
+  readInputs,
+  storeAnswer,
+} from './draft';
 import { askFileName } from './fileName';
 
 type Choice = 'create' | 'use' | 'file' | Leaf | ReportNearest;
@@ -158,4 +181,55 @@ export function wrapIntoRows(text: string): { readonly label: string; readonly d
     const detail = lines[at + 1];
     return [{ label, ...(detail !== undefined && { detail }) }];
   });
+}
+
+/** Prompts for a plan input and returns its value. */
+async function askInput(
+  wizard: PlanWizard,
+  question: PromptHeader,
+  { path, field }: Leaf,
+): Promise<unknown> {
+  const { ui, inputs } = wizard;
+  const current = currentValue(inputs, path, field);
+  const asked = field.question ?? field.help;
+  if (field.kind === 'choice') {
+    return ui.pick({
+      ...question,
+      placeholder: asked,
+      items: choiceItems(path, field),
+      active: typeof current === 'string' ? current : undefined,
+    });
+  }
+  if (field.kind !== 'number') throw new Error('Only numbers and choices are asked for.');
+  const measure = measureOf(field);
+  const shown = formatInput(path, field, current);
+  const text = await ui.input({
+    ...question,
+    prompt: [asked, formatTypicalRange(field, measure)].filter(Boolean).join(' '),
+    placeholder: field.isOpen
+      ? l10n.t('Leave empty if you don’t know')
+      : formatValidRange(field, measure),
+    value: shown,
+    validate: (typed) =>
+      field.isOpen && typed.trim() === ''
+        ? undefined
+        : validateNumber(typed, field, measure, shown),
+  });
+  return parseQuantity(text, measure) ?? 0;
+}
+
+/** Builds the quick pick options for selecting a workload. */
+export function useQuestion(names: readonly UseName[]): {
+  placeholder: string;
+  items: PickItem<UseName>[];
+} {
+  return {
+    placeholder: l10n.t('What will use the ensemble? You can add more later.'),
+    items: names.map((name) => ({
+      label: titleOf(name),
+      description: describeUse(name),
+      group: groupOfUse(name),
+      value: name,
+    })),
+  };
 }

@@ -5,18 +5,17 @@ import { pathText, valueAt } from '../../../../domain/capacity/plan/paths';
 import { USE_NAMES } from '../../../../domain/capacity/report/inputs/uses';
 import { isProblems, joinMessages } from '../../../../domain/common/problem';
 import { runSteps, type Step } from '../../../shared/prompts/prompter';
-import { useQuestion } from './askInput';
 import {
+  addWorkload,
   ANSWERS,
   askedLeaves,
   type PlanFolder,
   type PlanWizard,
   type PlanWizardContext,
   readInputs,
-  addWorkload,
 } from './draft';
 import { findFreePlanPath } from './fileName';
-import { askReview } from './review';
+import { askReview, useQuestion } from './review';
 
 /** The wizard's result: the plan's text and where to save it. */
 export interface WizardPlan {

@@ -2,7 +2,7 @@ import { assert, constantFrom, integer, property, record, string } from 'fast-ch
 import { expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { lintZooCfg } from '../../../../../src/domain/capacity/config/lint/lint';
-import { computeFileChanges } from '../../../../../src/domain/capacity/config/merge/changes';
+import { computeFileChanges } from '../../../../../src/domain/capacity/config/merge/merge';
 import { planFacts } from '../../../../../src/domain/capacity/report/plan';
 import { isProblems } from '../../../../../src/domain/common/problem';
 import { effort } from '../../../../tools/long';

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
+import { slowQuorumProbability } from '../../../../../src/domain/capacity/ensemble/disk';
+import { estimateElections } from '../../../../../src/domain/capacity/ensemble/elections';
+import { logRecordBytes, SNAPSHOT_ENTRY } from '../../../../../src/domain/capacity/ensemble/files';
 import {
   withCommonCause,
   YEAR_MINUTES,
   zonesUnavailability,
-} from '../../../../../src/domain/capacity/ensemble/availability';
-import { estimateElections } from '../../../../../src/domain/capacity/ensemble/elections';
-import { logRecordBytes, SNAPSHOT_ENTRY } from '../../../../../src/domain/capacity/ensemble/files';
+} from '../../../../../src/domain/capacity/ensemble/layouts';
 import { kthFastest, quantile } from '../../../../../src/domain/capacity/ensemble/orderStatistic';
-import { slowQuorumProbability } from '../../../../../src/domain/capacity/ensemble/snapshotInterference';
 import { solveGroupCommit } from '../../../../../src/domain/capacity/ensemble/writeLatency';
 import { majority } from '../../../../../src/domain/common/quorum';
 import golden from '../../../../fixtures/capacity-golden.json';

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { reviewLayout } from '../../../../../src/domain/capacity/ensemble/layoutNotes';
-import { planLayout } from '../../../../../src/domain/capacity/ensemble/layoutPlan';
 import {
   enumerateLayouts,
   evaluateLayout,
   evenLayout,
+  planLayout,
+  reviewLayout,
 } from '../../../../../src/domain/capacity/ensemble/layouts';
 import { isProblems } from '../../../../../src/domain/common/problem';
 import { MAX_VOTERS } from '../../../../../src/domain/common/quorum';

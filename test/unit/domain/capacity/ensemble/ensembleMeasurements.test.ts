@@ -3,15 +3,13 @@ import { znodeHeap } from '../../../../../src/domain/capacity/ensemble/heap';
 import {
   calibrateCosts,
   DEFAULT_COSTS,
-} from '../../../../../src/domain/capacity/inputs/hardware/presets';
-import {
   mixedThroughput,
   readThroughput,
   type Topology,
   writeThroughput,
-} from '../../../../../src/domain/capacity/inputs/hardware/throughput';
+} from '../../../../../src/domain/capacity/inputs/costs';
 import measured from '../../../../fixtures/zookeeper-measurements.json';
-import { simulateLog, poissonArrivals } from '../../../../simulation/logSimulation';
+import { poissonArrivals, simulateLog } from '../../../../simulation/logSimulation';
 import { seededRandom } from '../../../../simulation/random';
 import { quantileOf } from './ensembleSupport';
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import {
   withCommonCause,
   zonesUnavailability,
-} from '../../../../../src/domain/capacity/ensemble/availability';
+} from '../../../../../src/domain/capacity/ensemble/layouts';
 import { maxChildren } from '../../../../../src/domain/capacity/ensemble/limitChecks';
 import {
   delayed,
@@ -14,12 +14,12 @@ import {
   type GroupCommitInput,
   solveGroupCommit,
 } from '../../../../../src/domain/capacity/ensemble/writeLatency';
-import { DEFAULT_COSTS } from '../../../../../src/domain/capacity/inputs/hardware/presets';
 import {
+  DEFAULT_COSTS,
   mixedThroughput,
   readThroughput,
   writeThroughput,
-} from '../../../../../src/domain/capacity/inputs/hardware/throughput';
+} from '../../../../../src/domain/capacity/inputs/costs';
 import { majority } from '../../../../../src/domain/common/quorum';
 import { DEFAULT_MAX_BUFFER } from '../../../../../src/domain/znodes/maxBuffer';
 import { solved, unavailability } from './ensembleSupport';

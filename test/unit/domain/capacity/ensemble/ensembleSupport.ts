@@ -1,4 +1,4 @@
-import { zonesUnavailability } from '../../../../../src/domain/capacity/ensemble/availability';
+import { zonesUnavailability } from '../../../../../src/domain/capacity/ensemble/layouts';
 import { isProblems, type Problem } from '../../../../../src/domain/common/problem';
 
 /** Returns a lognormal sampler with the given mean and squared coefficient of variation. */

@@ -5,8 +5,12 @@ import {
   solveExactMva,
   solveSchweitzerMva,
 } from '../../../../../src/domain/capacity/queueing/closedNetwork';
-import { erlangB, erlangC, solveMmc } from '../../../../../src/domain/capacity/queueing/mmc';
-import { supermarketResponse } from '../../../../../src/domain/capacity/queueing/supermarket';
+import {
+  erlangB,
+  erlangC,
+  solveMmc,
+  supermarketResponse,
+} from '../../../../../src/domain/capacity/queueing/openQueues';
 import golden from '../../../../fixtures/capacity-golden.json';
 import oracle from '../../../../fixtures/capacity-oracle.json';
 import { compared, expectClose, QUANTILE } from './queueingSupport';

@@ -4,8 +4,11 @@ import {
   solveExactMva,
   solveSchweitzerMva,
 } from '../../../../../src/domain/capacity/queueing/closedNetwork';
-import { erlangC, solveMmc } from '../../../../../src/domain/capacity/queueing/mmc';
-import { supermarketResponse } from '../../../../../src/domain/capacity/queueing/supermarket';
+import {
+  erlangC,
+  solveMmc,
+  supermarketResponse,
+} from '../../../../../src/domain/capacity/queueing/openQueues';
 import { harmonic, zipfPopularity } from '../../../../../src/domain/capacity/queueing/zipf';
 import { cheHitRatio, lruHitRatio } from '../../../../simulation/lruCache';
 

@@ -1,9 +1,11 @@
 /** Compares exact models with a few fixed-seed simulations each, using 99% confidence intervals. */
 
 import { describe, expect, it } from 'vitest';
-import { mgcWaitQuantile } from '../../../../../src/domain/capacity/queueing/mgc';
-import { solveMmc } from '../../../../../src/domain/capacity/queueing/mmc';
-import { supermarketResponse } from '../../../../../src/domain/capacity/queueing/supermarket';
+import {
+  mgcWaitQuantile,
+  solveMmc,
+  supermarketResponse,
+} from '../../../../../src/domain/capacity/queueing/openQueues';
 import { harmonic } from '../../../../../src/domain/capacity/queueing/zipf';
 import { type BalancingPolicy, simulateBalancing } from '../../../../simulation/balancing';
 import { durations } from '../../../../simulation/durations';

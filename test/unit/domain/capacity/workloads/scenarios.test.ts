@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { maxChildren } from '../../../../../src/domain/capacity/ensemble/limitChecks';
-import { NO_LOAD, combineLoads } from '../../../../../src/domain/capacity/load/zooKeeperLoad';
-import { findCheapestPool } from '../../../../../src/domain/capacity/pool/instances';
+import { combineLoads, NO_LOAD } from '../../../../../src/domain/capacity/load/zooKeeperLoad';
 import {
   responseDistribution,
   responseQuantiles,
 } from '../../../../../src/domain/capacity/pool/response';
+import { findCheapestPool } from '../../../../../src/domain/capacity/pool/sizing';
 import { EVEN, exactImbalance, modelSpread } from '../../../../../src/domain/capacity/pool/spread';
 import { solveExactMva } from '../../../../../src/domain/capacity/queueing/closedNetwork';
 import { itemsForHitRatio } from '../../../../../src/domain/capacity/workloads/cache';

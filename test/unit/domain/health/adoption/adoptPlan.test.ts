@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ApplicationTree } from '../../../../../src/domain/applications/common/applicationTree';
 import { parsePlan } from '../../../../../src/domain/capacity/plan/document';
-import { throughputInputs } from '../../../../../src/domain/capacity/plan/throughputInputs';
+import { throughputInputs } from '../../../../../src/domain/capacity/plan/throughput';
 import { isProblems } from '../../../../../src/domain/common/problem';
 import {
   adoptPlan,

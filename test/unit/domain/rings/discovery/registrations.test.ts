@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { detectMembership, needsData } from '../../../../../src/domain/rings/discovery/detect';
 import { MEMBERSHIP_KINDS } from '../../../../../src/domain/rings/discovery/kinds';
-import { type RegisteredServer } from '../../../../../src/domain/rings/discovery/member';
-import { parseMembers } from '../../../../../src/domain/rings/discovery/parse';
+import {
+  parseMembers,
+  type RegisteredServer,
+} from '../../../../../src/domain/rings/discovery/parse';
 import registrations from '../../../../fixtures/membership/registrations.json';
 import { child, inputOf } from './children';
 

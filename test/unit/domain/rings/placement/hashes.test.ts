@@ -14,7 +14,6 @@ import {
   fnv1Signed32,
   fnv1Signed64,
 } from '../../../../../src/domain/rings/placement/hashes/fnv';
-import { jenkins } from '../../../../../src/domain/rings/placement/hashes/jenkins';
 import {
   multiply,
   remainder,
@@ -31,6 +30,7 @@ import { murmur2x64 } from '../../../../../src/domain/rings/placement/hashes/mur
 import {
   hsieh,
   javaHashCode,
+  jenkins,
   oneAtATime,
 } from '../../../../../src/domain/rings/placement/hashes/simple';
 import { xxHash64 } from '../../../../../src/domain/rings/placement/hashes/xxHash64';

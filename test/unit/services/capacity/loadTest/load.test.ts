@@ -1,9 +1,12 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Random } from '../../../../../src/base/random';
 import { ROOT } from '../../../../../src/domain/znodes/path';
-import { Arrivals, LoadGenerator } from '../../../../../src/services/capacity/loadTest/generator';
+import {
+  Arrivals,
+  LoadGenerator,
+  Recorder,
+} from '../../../../../src/services/capacity/loadTest/generator';
 import { LoadZnodes } from '../../../../../src/services/capacity/loadTest/loadZnodes';
-import { Recorder } from '../../../../../src/services/capacity/loadTest/recorder';
 import type { ZkClient } from '../../../../../src/zk/api/client';
 
 /** Returns the arrival times during the first `seconds` seconds. */

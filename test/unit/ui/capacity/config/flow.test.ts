@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { FileChange } from '../../../../../src/domain/capacity/config/merge/changes';
+import type { FileChange } from '../../../../../src/domain/capacity/config/merge/merge';
 import type { PlanFacts } from '../../../../../src/domain/capacity/report/plan';
 import { writeConfigFiles } from '../../../../../src/ui/capacity/config/flow';
 import type { ConfigFolder, TargetChoice } from '../../../../../src/ui/capacity/config/questions';

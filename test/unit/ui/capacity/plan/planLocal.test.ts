@@ -20,8 +20,8 @@ import {
 import {
   type LocalStartContext,
   startLocal,
+  startOrder,
 } from '../../../../../src/ui/capacity/plan/local/startLocal';
-import { startOrder } from '../../../../../src/ui/capacity/plan/local/startOrder';
 import { type Answer, ScriptedUser } from '../../../../fakes/scriptedUser';
 import { itOnPosix } from '../../../../tools/posix';
 

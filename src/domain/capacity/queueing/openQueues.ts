@@ -11,7 +11,7 @@ export interface MmcLoad {
 }
 
 /** The exact steady-state solution of an M/M/c queue. Times are in seconds. */
-export interface MmcSolution {
+interface MmcSolution {
   /** The probability that an arrival has to wait (Erlang C). */
   readonly waitProbability: number;
   /** Mean waiting time in the queue, excluding service. */
@@ -70,4 +70,40 @@ export function erlangB(servers: number, offered: number): number {
 export function erlangC(servers: number, offered: number): number {
   const loss = erlangB(servers, offered);
   return (servers * loss) / (servers - offered + offered * loss);
+}
+
+/**
+ * A load with a general service time distribution, described by its mean and squared coefficient of
+ * variation.
+ */
+interface GeneralLoad extends MmcLoad {
+  /** Cs²: 0 constant, 1 exponential. */
+  readonly serviceScv: number;
+}
+
+/**
+ * Approximates the p-quantile of the wait (s) in an M/G/c queue, for 0 < ρ < 1. The conditional wait
+ * is assumed to be exponential (Whitt 1993; Abate, Choudhury & Whitt). The result is within about
+ * 15% for ρ ≥ 0.8 and Cs² ≤ 1, and about 20% too low for Cs² = 4.
+ */
+export function mgcWaitQuantile(load: GeneralLoad, p: number): number {
+  const waits = erlangC(load.servers, load.lambda / load.mu);
+  const drain = (2 * (load.servers * load.mu - load.lambda)) / (1 + load.serviceScv);
+  return 1 - p >= waits ? 0 : Math.log(waits / (1 - p)) / drain;
+}
+
+/**
+ * Returns the mean response time (s) in the supermarket model, in which each request samples two
+ * random servers and joins the shorter queue: (1/μ)·Σ ρ^(2ⁱ−2), for ρ < 1. The formula assumes
+ * infinitely many servers (Mitzenmacher 1996; Vvedenskaya, Dobrushin & Karpelevich 1996). With 29
+ * servers, the actual value is 2–8% higher.
+ */
+export function supermarketResponse(rho: number, mu: number): number {
+  let sum = 0;
+  // The exponent roughly doubles each step, so even ρ = 1 − 2⁻⁵³ converges in about 60 steps.
+  for (let exponent = 0, term = 1; term > sum * 1e-17; exponent = 2 * (exponent + 1)) {
+    term = Math.pow(rho, exponent);
+    sum += term;
+  }
+  return sum / mu;
 }

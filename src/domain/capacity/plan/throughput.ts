@@ -1,6 +1,6 @@
-import { significant } from '../../common/numbers';
-import { calibrateCosts, DEFAULT_COSTS } from '../inputs/hardware/presets';
-import { writeThroughput } from '../inputs/hardware/throughput';
+import * as l10n from '@vscode/l10n';
+import { short, significant } from '../../common/numbers';
+import { calibrateCosts, DEFAULT_COSTS, writeThroughput } from '../inputs/costs';
 import type { InputChange } from './edit';
 
 /** Requests per second that real servers handled at saturation. `at` is in milliseconds since the epoch. */
@@ -38,4 +38,19 @@ export function throughputInputs(test: Throughput): InputChange[] {
       from,
     },
   ];
+}
+
+/** Summarizes a load test on real servers. No server is stopped, so the rest is an estimate. */
+export function describeThroughput({ reads, writes, servers, isLowerBound }: Throughput): string {
+  return [
+    l10n.t('Measured: {0} reads/s or {1} writes/s.', short(reads), short(writes)),
+    servers > 2 &&
+      l10n.t(
+        'Estimated with one server down: {0} reads/s.',
+        short((reads * (servers - 1)) / servers),
+      ),
+    isLowerBound && l10n.t('Limited by this machine; the servers may be faster.'),
+  ]
+    .filter(Boolean)
+    .join(' ');
 }

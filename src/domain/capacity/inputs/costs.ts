@@ -1,0 +1,121 @@
+import * as l10n from '@vscode/l10n';
+
+/**
+ * Operation costs on an ensemble's hardware. Write costs are in microseconds of the leader's
+ * pipeline time.
+ */
+export interface Costs {
+  /** Maximum reads per second on one server. */
+  readonly readsPerServer: number;
+  /**
+   * Time per write with n voters and o observers: base + perVoter·(n−1) + perPair·(n−1)² +
+   * perObserver·o.
+   */
+  readonly write: {
+    readonly baseUs: number;
+    readonly perVoterUs: number;
+    readonly perPairUs: number;
+    /**
+     * An observer gets one INFORM instead of PROPOSAL, ACK and COMMIT. The cost is close to
+     * perVoterUs.
+     */
+    readonly perObserverUs: number;
+  };
+}
+
+export interface Topology {
+  readonly voters: number;
+  readonly observers: number;
+  /** Whether clients can connect to the leader. Ignored if there is only one voter. */
+  readonly leaderServes: boolean;
+}
+
+/** Returns the number of servers that accept client connections. */
+export function servingServers({ voters, observers, leaderServes }: Topology): number {
+  return (leaderServes || voters === 1 ? voters : voters - 1) + observers;
+}
+
+/** Returns the maximum reads per second for a read-only workload. */
+export function readThroughput(costs: Costs, shape: Topology): number {
+  return costs.readsPerServer * servingServers(shape);
+}
+
+/** Returns the maximum writes per second for a write-only workload. */
+export function writeThroughput({ write }: Costs, { voters, observers }: Topology): number {
+  const followers = voters - 1;
+  const us =
+    write.baseUs +
+    write.perVoterUs * followers +
+    write.perPairUs * followers * followers +
+    write.perObserverUs * observers;
+  return 1e6 / us;
+}
+
+/**
+ * Returns the maximum operations per second for a mixed workload: the weighted harmonic mean of
+ * read and write throughput.
+ */
+export function mixedThroughput(costs: Costs, shape: Topology, readShare: number): number {
+  return (
+    1 / ((1 - readShare) / writeThroughput(costs, shape) + readShare / readThroughput(costs, shape))
+  );
+}
+
+/**
+ * Fitted to the 0% and 100% read columns of Table 1 in Hunt et al., "ZooKeeper," USENIX ATC 2010.
+ * In that benchmark, the leader did not serve clients.
+ */
+const ATC10_COSTS: Costs = {
+  readsPerServer: 40_261.4,
+  write: {
+    baseUs: 40.90880438,
+    perVoterUs: 2.47529091,
+    perPairUs: 0.37618789,
+    perObserverUs: 2.47529091,
+  },
+};
+
+/** A current server's throughput, until a load test measures it. Assumed to be within 30%. */
+export const DEFAULT_COSTS: Costs = calibrateCosts(ATC10_COSTS, {
+  readsPerServer: 50_000,
+  writes: { voters: 3, perSecond: 20_000 },
+});
+
+/**
+ * Log devices, slowest first, with their mean fsync time in seconds. The titles appear in plans,
+ * which are in English.
+ */
+export const DISKS = [
+  { id: 'hdd', fsync: 8e-3, title: () => l10n.t('Hard disk without a write cache (8 ms)') },
+  { id: 'ssd', fsync: 1e-3, title: () => l10n.t('SSD (1 ms)') },
+  { id: 'nvme', fsync: 1e-4, title: () => l10n.t('NVMe with power-loss protection (0.1 ms)') },
+] as const;
+
+/** Maximum throughput measured on the ensemble's actual hardware. */
+interface MeasuredCosts {
+  readonly readsPerServer?: number;
+  /** Writes per second of an ensemble of `voters` without observers. */
+  readonly writes?: { readonly voters: number; readonly perSecond: number };
+}
+
+/**
+ * Calibrates a preset's costs with measurements. Write costs are scaled uniformly, so the preset
+ * still determines how they grow with ensemble size.
+ */
+export function calibrateCosts(preset: Costs, measured: MeasuredCosts): Costs {
+  const { writes } = measured;
+  const scale = writes
+    ? writeThroughput(preset, { voters: writes.voters, observers: 0, leaderServes: true }) /
+      writes.perSecond
+    : 1;
+  const { write } = preset;
+  return {
+    readsPerServer: measured.readsPerServer ?? preset.readsPerServer,
+    write: {
+      baseUs: write.baseUs * scale,
+      perVoterUs: write.perVoterUs * scale,
+      perPairUs: write.perPairUs * scale,
+      perObserverUs: write.perObserverUs * scale,
+    },
+  };
+}

@@ -1,0 +1,317 @@
+import * as l10n from '@vscode/l10n';
+import { bytes, formatLongTime, ms, short, type Unit } from '../../common/numbers';
+import { reviewLayout } from '../ensemble/layouts';
+import { servingServers } from '../inputs/costs';
+import type { EnsembleInput, PlanInput } from '../inputs/inputFields';
+import type { UseLoad } from '../load/profiles/profile';
+import { computeProfileLoads, PROFILES } from '../load/profiles/profiles';
+import { hasBurst, type ZooKeeperLoad } from '../load/zooKeeperLoad';
+import { type EnsembleShape, failureRates } from '../plan/ensembleShape';
+import type { EnsembleSizing } from '../plan/ensembleSizing';
+import { hasPathForEachWatch } from '../plan/evaluate';
+import { about, type PlanReportBuilder } from '../result';
+
+/** The results reported for each system, in order. */
+const listRules = () =>
+  [
+    ['sessions', '1', l10n.t('Sessions')],
+    ['znodes', '1', l10n.t('Znodes')],
+    ['watches', '1', l10n.t('Watches')],
+    ['readsPerSecond', '1/s', l10n.t('Reads')],
+    ['writesPerSecond', '1/s', l10n.t('Writes')],
+    ['burstReads', '1', l10n.t('Reads during a full restart')],
+    ['burstWrites', '1', l10n.t('Writes during a full restart')],
+    ['burstReplyBytes', 'B', l10n.t('Mean reply during a full restart')],
+    ['biggestBytes', 'B', l10n.t('Largest znode')],
+    ['largestTransactionBytes', 'B', l10n.t('Largest transaction')],
+    ['maxChildren', '1', l10n.t('Most children')],
+    ['sessionTimeoutMs', 's', l10n.t('Session timeout')],
+  ] as const satisfies readonly (readonly [keyof UseLoad, Unit, string])[];
+
+/** The range of session timeouts that a server grants with the default `tickTime`. */
+const [SHORTEST_MS, LONGEST_MS] = [4000, 40_000];
+
+/** Adds the ZooKeeper load to the report, per system and in total. */
+export function reportLoad(
+  { ownLoad, uses }: PlanInput,
+  load: ZooKeeperLoad,
+  report: PlanReportBuilder,
+): void {
+  for (const use of computeProfileLoads(uses)) {
+    report.startGroup(PROFILES[use.name].title, 'uses');
+    for (const [name, unit, label] of listRules()) {
+      const derived = use[name];
+      if (derived === undefined) continue;
+      const { value, because, accuracy } = derived;
+      const shown = unit === 's' ? value / 1000 : value;
+      report.add(`uses.${use.name}.${name}`, shown, unit, { label, because, accuracy });
+    }
+    noteTimeout(PROFILES[use.name].title, use.sessionTimeoutMs.value, report);
+  }
+  const all = l10n.t('from “uses” and “ownLoad”, members and clients');
+  const paths =
+    load.watchedPaths === 1
+      ? l10n.t('on 1 path')
+      : l10n.t('on {0} paths', short(load.watchedPaths));
+  report
+    .startGroup(l10n.t('Load on ZooKeeper'), 'zookeeper-load')
+    .add('zooKeeper.sessions', load.sessions, '1', { label: l10n.t('Sessions'), because: all })
+    .add('zooKeeper.watches', load.watches, '1', {
+      label: l10n.t('Watches'),
+      because: hasPathForEachWatch(ownLoad)
+        ? l10n.t(
+            '{0}: each of the {1} watches in “ownLoad” is assumed to have its own path, the worst case',
+            paths,
+            short(ownLoad.watches),
+          )
+        : paths,
+    })
+    .add('zooKeeper.reads', load.reads, '1/s', { label: l10n.t('Reads'), because: all })
+    .add('zooKeeper.writes', load.writes, '1/s', { label: l10n.t('Writes'), because: all })
+    .add('zooKeeper.maxChildren', load.maxChildren, '1', {
+      label: l10n.t('Most children of a znode'),
+      because: l10n.t('below one parent, with names of {0} bytes', short(load.childNameBytes)),
+    });
+  if (ownLoad.znodes === 0) return;
+  if (ownLoad.largestTransactionBytes === 0) {
+    report.note(
+      'singleWrites',
+      l10n.t(
+        'The needed heap assumes that no transaction exceeds {0}. For larger znodes or multi requests, enter largestTransactionBytes.',
+        bytes(load.largestTransactionBytes),
+      ),
+    );
+  }
+  if (ownLoad.maxChildren === 0) {
+    report.note(
+      'notChecked',
+      l10n.t('Not checked: whether the longest child list fits in a reply. Enter maxChildren.'),
+    );
+  }
+}
+
+function noteTimeout(title: string, wanted: number, report: PlanReportBuilder): void {
+  const granted = Math.min(LONGEST_MS, Math.max(SHORTEST_MS, wanted));
+  if (granted === wanted) return;
+  report.note(
+    'sessionTimeout',
+    l10n.t(
+      "{0}: clients request a session timeout of {1}, but by default a server silently gives them {2}. This plan's config files fix that.",
+      title,
+      formatLongTime(wanted / 1000),
+      formatLongTime(granted / 1000),
+    ),
+  );
+}
+
+/** Adds the ensemble's size, performance and availability to the report. */
+export function reportShape(
+  input: EnsembleInput,
+  load: ZooKeeperLoad,
+  found: EnsembleShape,
+  report: PlanReportBuilder,
+): void {
+  const { layout, shape, write, isMeasured, costs } = found;
+  const throughput = about(isMeasured ? 10 : 30);
+  const zones = layout.layout.join(', ');
+  report
+    .add('ensemble.voters', layout.voters, '1', {
+      label: l10n.t('Voters'),
+      model: 'layout',
+      because:
+        input.voters > 0
+          ? l10n.t('from “voters”; {0} by zone; {1} may be down', zones, layout.tolerated)
+          : l10n.t(
+              'the fewest that stay below {0} minutes of downtime per year; {1} by zone; {2} may be down',
+              short(input.outageGoalMinutesPerYear),
+              zones,
+              layout.tolerated,
+            ),
+    })
+    .add('ensemble.observers', shape.observers, '1', {
+      label: l10n.t('Observers'),
+      because:
+        shape.observers === 0
+          ? l10n.t('voters serve all reads')
+          : shape.observers === input.observers
+            ? l10n.t('from “observers”')
+            : l10n.t('voters alone would be too busy with reads'),
+    })
+    .add('ensemble.pings', found.pings, '1/s', {
+      label: l10n.t('Pings'),
+      model: 'timeouts',
+      because: l10n.t(
+        '{0} sessions ping after a third of {1} ms; servers count pings as reads',
+        short(load.sessions),
+        short(load.shortestSessionMs),
+      ),
+    })
+    .add('ensemble.capacity', found.capacity, '1/s', {
+      label: l10n.t('Capacity at the peak'),
+      accuracy: throughput,
+      because: isMeasured
+        ? l10n.t(
+            'weighted harmonic mean of reads ({0}/s per server) and writes for this mix, as measured',
+            short(costs.readsPerServer),
+          )
+        : l10n.t(
+            'weighted harmonic mean of reads ({0}/s per server) and writes for this mix, assumed',
+            short(costs.readsPerServer),
+          ),
+    })
+    .add('ensemble.utilization', found.utilization, '%', {
+      label: l10n.t('Utilization at the peak'),
+      accuracy: throughput,
+      because: l10n.t(
+        '{0} reads/s, including pings, and {1} writes/s',
+        short(found.reads),
+        short(load.writes),
+      ),
+    })
+    .add('ensemble.logResponse', write.log.response, 's', {
+      label: l10n.t('Log write time on one server'),
+      model: 'group-commit',
+      because: l10n.t(
+        'append and fsync of {0}, {1} transactions per flush',
+        ms(found.fsync),
+        short(write.log.batch),
+      ),
+    })
+    .add('ensemble.writeLatency', write.total, 's', {
+      label: l10n.t('Mean write time'),
+      model: 'quorum',
+      accuracy: { kind: 'estimated' },
+      because: l10n.t(
+        'network {0}, pipeline {1}, commit by a majority {2}',
+        ms(write.network),
+        ms(write.pipeline),
+        ms(write.commit),
+      ),
+    })
+    .add('ensemble.outage', layout.minutesAYear * 60, 's/year', {
+      label: l10n.t('Downtime per year'),
+      model: 'availability',
+      because: l10n.t('time without a quorum because of failed servers and zones'),
+    });
+  if (hasBurst(load)) {
+    const { burst } = found;
+    const rates = l10n.t(
+      '{0} reads/s and {1} writes/s while everything restarts within {2} s',
+      short(burst.reads),
+      short(burst.writes),
+      short(found.burstSeconds),
+    );
+    report.add('ensemble.burstDuration', found.burstSeconds, 's', {
+      label: l10n.t('Time for all clients to restart'),
+      accuracy: throughput,
+      because: rates,
+    });
+  }
+  if (load.stormReads > 0) {
+    const seconds =
+      Math.max(load.stormReads / costs.readsPerServer, load.stormBytes / found.available.network) /
+      servingServers(shape);
+    report.add('ensemble.stormDuration', seconds, 's', {
+      label: l10n.t('Time until all clients have read a change'),
+      accuracy: throughput,
+      because: l10n.t(
+        '{0} clients reread the list, {1} in total',
+        short(load.stormReads),
+        bytes(load.stormBytes),
+      ),
+    });
+  }
+  report.notes.push(
+    ...reviewLayout(layout.layout, failureRates(input), input.outageGoalMinutesPerYear),
+  );
+}
+
+/** Adds each server's memory, disk, network, limits and timeouts to the report. */
+export function reportSizing(
+  input: EnsembleInput,
+  load: ZooKeeperLoad,
+  size: EnsembleSizing,
+  report: PlanReportBuilder,
+): void {
+  const { heap, disk, timeouts: times } = size;
+  report.add('ensemble.znodes', size.znodes, '1', {
+    label: l10n.t('Znodes'),
+    model: 'heap',
+    because: l10n.t('from “uses” and “ownLoad”'),
+  });
+  report.add('ensemble.connections', size.connections, '1', {
+    label: l10n.t('Connections per server'),
+    model: 'limits',
+    because: l10n.t('all clients, which a rolling restart can move to one server'),
+  });
+  report.add('ensemble.heap', heap.needed, 'B', {
+    label: l10n.t('Heap needed'),
+    model: 'heap',
+    because: l10n.t(
+      'for {0} in use (znodes {1}, watches {2}, connections {3}), a commit log of transactions of {4}, and garbage collection',
+      bytes(heap.live.total),
+      bytes(heap.live.znodes),
+      bytes(heap.live.watches),
+      bytes(heap.live.connections),
+      bytes(load.largestTransactionBytes),
+    ),
+  });
+  report.add('ensemble.snapshot', size.snapshotBytes, 'B', {
+    label: l10n.t('Snapshot'),
+    model: 'disk',
+    because: l10n.t('one file, uncompressed'),
+  });
+  report.add('ensemble.logPerDay', disk.logBytesPerDay, 'B', {
+    label: l10n.t('Log per day'),
+    model: 'disk',
+    because: l10n.t(
+      '{0} records/s of {1}, on average',
+      short(load.averageWrites),
+      bytes(size.recordBytes),
+    ),
+  });
+  report.add('ensemble.disk', disk.needed, 'B', {
+    label: l10n.t('Disk space needed'),
+    model: 'disk',
+    because: l10n.t(
+      '{0} snapshots with their logs, the writes between two purges, and a full restart',
+      input.snapshotsKept,
+    ),
+  });
+  report.add('ensemble.tickTime', times.tickTime / 1000, 's', {
+    label: 'tickTime',
+    model: 'timeouts',
+    because: l10n.t('half of the shortest session timeout, at most 2 s'),
+  });
+  report.add('ensemble.initLimit', times.initLimit, '1', {
+    label: 'initLimit',
+    model: 'timeouts',
+    because: l10n.t(
+      'in ticks; a follower needs {0} to load and write its snapshot',
+      ms(times.followerStartMs / 1000),
+    ),
+  });
+  report.add('ensemble.syncLimit', times.syncLimit, '1', {
+    label: 'syncLimit',
+    model: 'timeouts',
+    because: l10n.t('in ticks; a follower that is silent longer is dropped'),
+  });
+  report.add('ensemble.neededSession', times.neededSessionMs / 1000, 's', {
+    label: l10n.t('Shortest safe session timeout'),
+    model: 'timeouts',
+    because: l10n.t('three times the longest silence'),
+  });
+  report.add('ensemble.electionsPerYear', size.elections.perYear, '1', {
+    label: l10n.t('Elections per year'),
+    model: 'elections',
+    because: l10n.t('leader failures, and {0} zxid rollovers', short(size.elections.rollovers, 2)),
+  });
+  report.add('ensemble.electionOutage', size.elections.secondsAYear, 's/year', {
+    label: l10n.t('Write downtime per year from elections'),
+    model: 'elections',
+    because: l10n.t(
+      'time without writes; a silent failure takes {0} to detect',
+      ms(size.elections.silentDetectionMs / 1000),
+    ),
+  });
+}
