@@ -43,22 +43,7 @@ import { LimitsSection } from './limitsSection';
 import type { ScanTask } from './scan';
 import { SessionList } from './sessionList';
 
-export interface HealthPanelServices extends Pick<
-  Services,
-  | 'ui'
-  | 'log'
-  | 'extensionUri'
-  | 'sessions'
-  | 'connections'
-  | 'perSecond'
-  | 'secrets'
-  | 'usageFolder'
-  | 'findings'
-  | 'rollouts'
-  | 'plans'
-> {
-  readonly samplers: Pick<EnsembleSamplers, 'of'>;
-}
+type HealthPanelServices = Omit<Services, 'samplers'> & { readonly samplers: EnsembleSamplers };
 
 type Update = ToHealthPage | BalanceUpdate | LimitsUpdate | SessionsUpdate;
 
@@ -149,15 +134,12 @@ export class HealthPanels {
       postLimits();
       page.sessions = sampler && new SessionList(new ClientReader(sampler));
     };
-    host.own(sessions.onDidChange((id) => (id === connectionId ? follow() : undefined)));
-    host.own(rollouts.onDidChange((id) => (id === connectionId ? follow() : undefined)));
+    const followIfOwn = (id: string): void => (id === connectionId ? follow() : undefined);
+    host.own(sessions.onDidChange(followIfOwn));
+    host.own(rollouts.onDidChange(followIfOwn));
     host.own(connections.onDidChange(follow));
     host.own(vscode.window.onDidChangeWindowState(() => controller.resume()));
-    host.own(
-      findings.onDidChange((change) =>
-        change.connectionId === connectionId ? follow() : undefined,
-      ),
-    );
+    host.own(findings.onDidChange((change) => followIfOwn(change.connectionId)));
     host.own(panel.onDidChangeViewState(() => controller.setVisible(panel.visible)));
     host.own(toDisposable(() => page.balance?.dispose()));
     host.own(toDisposable(() => page.limits?.dispose()));
@@ -323,8 +305,7 @@ class PlanWatcher implements Disposable {
   constructor(private readonly attach: (plan: AttachedPlan | undefined) => void) {}
 
   async follow(uri: vscode.Uri | undefined): Promise<void> {
-    this.watch?.dispose();
-    this.watch = undefined;
+    this.dispose();
     if (!uri) return this.attach(undefined);
     const watch: Disposable = watchFile(uri, () => void this.update(uri, watch));
     this.watch = watch;

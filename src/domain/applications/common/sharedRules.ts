@@ -11,7 +11,7 @@ import {
 import { displayName } from '../../znodes/displayName';
 import type { ZPath } from '../../znodes/path';
 import type { Root } from '../application';
-import { ApplicationTree } from './applicationTree';
+import type { ApplicationTree } from './applicationTree';
 import { formatDuration, listNames, nameFirst } from './text';
 
 /** Our choice: how long a state that should be brief may last. */

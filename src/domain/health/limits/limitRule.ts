@@ -42,7 +42,7 @@ function limitApproaching({
 }: LimitObservations): RuleOutcome[] {
   const subject = l10n.t('Limits');
   // A history alone must not make an unreachable ensemble pass.
-  const gaps = findGaps(observations, subject, () => undefined);
+  const gaps = findGaps(observations, subject);
   // `file-descriptors` names the server.
   const isShort = findShortOfFiles(observations).length > 0;
   const open = limits.filter(({ name }) => name !== 'fileDescriptors' || !isShort);

@@ -94,19 +94,10 @@ export async function checkTree(
   const limits = { ...DEFAULT_BUDGET, ...budget };
   // Applications come first, while `now` is fresh. They read little, and have their own budget.
   const maxZnodes = budget?.maxZnodes ?? MAX_SEARCHED_ZNODES;
-  const applications = await checkApplications({
-    ...options,
-    ...limits,
-    maxZnodes,
-    client,
-    path,
-    chroot,
-    now,
-    rateLimiter,
-    signal,
-  });
-  const scan = await scanTree({ client, path, chroot, ...limits, rateLimiter, signal, onProgress });
-  const quotas = await readQuotas({ client, path, chroot, signal });
+  const shared = { ...limits, client, path, chroot, rateLimiter, signal };
+  const applications = await checkApplications({ ...options, ...shared, maxZnodes, now });
+  const scan = await scanTree({ ...shared, onProgress });
+  const quotas = await readQuotas(shared);
   const { maxBuffer } = client;
   const report = mergeReports(checkSurvey({ ...scan, ...quotas, now, maxBuffer }), applications);
   const isComplete = scan.skipped.length === 0;
@@ -121,14 +112,10 @@ const MAX_QUOTA_MS = 10_000;
  * Reads the quotas in and above a subtree. A chroot hides `/zookeeper/quota`, so only the quotas of
  * the chroot and of the subtree's root are then found. Rejects only if the signal is aborted.
  */
-async function readQuotas({
-  client,
-  path,
-  chroot,
-  signal,
-}: Pick<ScanOptions, 'client' | 'path' | 'chroot' | 'signal'>): Promise<
-  Pick<TreeObservations, 'quotas' | 'quotaProblem'>
-> {
+async function readQuotas(
+  scan: Omit<ScanOptions, 'onProgress'>,
+): Promise<Pick<TreeObservations, 'quotas' | 'quotaProblem'>> {
+  const { client, path, chroot, signal } = scan;
   const options = {
     signal: AbortSignal.any([AbortSignal.timeout(MAX_QUOTA_MS), signal ?? []].flat()),
   };

@@ -36,7 +36,7 @@ export function clientsUnbalanced(observations: ServerObservations): RuleResult 
   const sample = observations.samples.at(-1);
   const serving = sample ? servingMembers(sample) : [];
   const subject = l10n.t('Balance of clients');
-  const gaps = findGaps(observations, subject, () => undefined);
+  const gaps = findGaps(observations, subject);
   if (gaps.length > 0) return gaps;
   if (serving.length === 0 || serving.some((member) => Number.isNaN(connectionsOf(member)))) {
     const reason = l10n.t('The servers did not report their connections.');
@@ -113,7 +113,7 @@ export function noisyClient(observations: ServerObservations): RuleResult {
   const { samples, details, previousDetails, ownSession } = observations;
   const sample = samples.at(-1);
   const subject = l10n.t('Requests by client');
-  const gaps = findGaps(observations, subject, () => undefined);
+  const gaps = findGaps(observations, subject);
   if (gaps.length > 0) return gaps;
   const survey = sample && toSurvey(sample, details, ownSession);
   const refusal = survey?.unlisted.find((server) => server.refusal)?.refusal;

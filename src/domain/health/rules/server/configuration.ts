@@ -153,7 +153,7 @@ export function membersChanged(observations: ServerObservations): RuleResult {
     return added.length + removed.length > 0 ? [{ after, added, removed }] : [];
   });
   const change = changes.at(-1);
-  if (!change) return findGaps(observations, l10n.t('Membership'), () => undefined);
+  if (!change) return findGaps(observations, l10n.t('Membership'));
   const { after, added, removed } = change;
   const parts = [
     ...(added.length > 0 ? [l10n.t('added {0}', nameServers(added))] : []),

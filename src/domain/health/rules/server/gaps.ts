@@ -21,12 +21,12 @@ export type GapReason = Pick<RuleGap, 'reason' | 'setting'>;
 export function findGaps(
   observations: ServerObservations,
   subject: string,
-  findObstacle: (member: Answered) => GapReason | undefined,
+  findObstacle?: (member: Answered) => GapReason | undefined,
 ): RuleGap[] {
   const members = answeringMembers(observations);
   if (members.length === 0) return [{ subject, reason: l10n.t('No server is serving requests.') }];
   const blocked = members.flatMap((member) => {
-    const obstacle = findObstacle(member);
+    const obstacle = findObstacle?.(member);
     return obstacle ? [{ member, obstacle }] : [];
   });
   return [...groupBy(blocked, ({ obstacle }) => obstacle.reason)].map(([reason, group]) => ({

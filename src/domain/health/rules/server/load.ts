@@ -126,7 +126,7 @@ const scanStep = () => l10n.t('Scan the znodes to find it.');
 /** Reports a large child list from the size of the replies, without a scan. */
 export function largeListReply(observations: ServerObservations): RuleResult {
   const reply = findLargeReply(observations, 'list');
-  if (!reply) return findGaps(observations, l10n.t('Child lists'), () => undefined);
+  if (!reply) return findGaps(observations, l10n.t('Child lists'));
   return {
     ...describeReply(reply),
     title: l10n.t('Clients read a very long child list under {0}', displayName(reply.top, 100)),
@@ -138,7 +138,7 @@ export function largeListReply(observations: ServerObservations): RuleResult {
 /** Reports a large value from the size of the replies, without a scan. */
 export function largeValueReply(observations: ServerObservations): RuleResult {
   const reply = findLargeReply(observations, 'value');
-  if (!reply) return findGaps(observations, l10n.t('Value sizes'), () => undefined);
+  if (!reply) return findGaps(observations, l10n.t('Value sizes'));
   return {
     ...describeReply(reply),
     title: l10n.t('Clients read a very large value under {0}', displayName(reply.top, 100)),
