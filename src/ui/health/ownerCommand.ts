@@ -37,11 +37,7 @@ export async function showOwner(
   if (!sampler) return;
   const title = l10n.t('Owner of {0}', path);
   const owner = await ui.progress(
-    {
-      title,
-      message: l10n.t('Looking up the session'),
-      detail: l10n.t('Press Escape to stop waiting'),
-    },
+    { title, message: l10n.t('Looking up the session') },
     async (signal) => {
       if (!sampler.latest) await sampler.sampleNow();
       const options = { ...sampler.route, timeoutMs: TIMEOUT_MS, signal, now: Date.now };

@@ -34,13 +34,8 @@ export function registerAdminCommand({ sessions, connections, ui, log }: Service
       items: serverQueries(),
     });
     const { name, text, language } = await ui
-      .progress(
-        {
-          title,
-          message: l10n.t('Waiting for {0}', formatHost(server)),
-          detail: l10n.t('Press Escape to stop waiting'),
-        },
-        (signal) => question({ ...session.options, ...server, adminPort: adminPort() }, signal),
+      .progress({ title, message: l10n.t('Waiting for {0}', formatHost(server)) }, (signal) =>
+        question({ ...session.options, ...server, adminPort: adminPort() }, signal),
       )
       .catch(explain);
     await answers.show(name, text, language);

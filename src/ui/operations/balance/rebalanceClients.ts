@@ -74,7 +74,6 @@ export async function rebalanceClients(context: RebalanceContext): Promise<void>
       message: options.measureMs
         ? l10n.t('Measuring request rates for ten seconds')
         : l10n.t('Listing the clients'),
-      detail: l10n.t('Press Escape to stop waiting'),
     };
     const settings = options;
     const input = await ui.progress(info, (signal) =>

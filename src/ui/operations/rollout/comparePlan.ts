@@ -40,15 +40,7 @@ export const whileChecking = <T>(
   ui: Prompter,
   title: string,
   task: (signal: AbortSignal) => Promise<T>,
-): Promise<T> =>
-  ui.progress(
-    {
-      title,
-      message: l10n.t('Checking the servers'),
-      detail: l10n.t('Press Escape to stop waiting'),
-    },
-    task,
-  );
+): Promise<T> => ui.progress({ title, message: l10n.t('Checking the servers') }, task);
 
 /**
  * Compares a plan with the servers, asking for a manifest's folder and for new hosts if needed.

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Finding, HealthClaim } from '../../../../../../src/domain/findings/finding';
-import type { RuleFinding } from '../../../../../../src/domain/findings/rule';
+import { toSteps, type RuleFinding } from '../../../../../../src/domain/findings/rule';
 import { absorb, foldCauses } from '../../../../../../src/domain/health/rules/claims/causes';
 import { judgeClaims } from '../../../../../../src/domain/health/rules/claims/claims';
 import { electing, listOf } from '../../monitoring/samples';
@@ -24,7 +24,7 @@ import {
 function findingOf(id: HealthClaim['id'], script: Script, setup?: Setup) {
   const [outcome] = judgeClaims({ samples: observe(script, setup) })[id].outcomes;
   const finding = outcome && 'severity' in outcome ? outcome : expect.unreachable();
-  return { ...finding, steps: finding.remedy.map(({ text }) => text) };
+  return { ...finding, steps: toSteps(finding.remedy).map(({ text }) => text) };
 }
 
 /** Matches texts that begin with these words. */
@@ -307,7 +307,7 @@ describe('causes', () => {
   it('never put a destructive step before a harmless one', () => {
     const wipe = { text: 'Wipe it.', destroys: 'Its data.' };
     const finding: RuleFinding = { ...outage, remedy: [...outage.remedy, wipe] };
-    expect(absorb(finding, [pause, outage]).remedy.map(({ text }) => text)).toEqual([
+    expect(toSteps(absorb(finding, [pause, outage]).remedy).map(({ text }) => text)).toEqual([
       'Start it.',
       'Tune it.',
       'Wipe it.',
