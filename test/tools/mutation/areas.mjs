@@ -13,6 +13,7 @@ export const AREAS = {
     tests: [
       'domain/znodes/connection/protection',
       `${CHANGES}/{lockout,accessChanges}`,
+      `${CHANGES}/pipeline`,
       `${CHANGES}/consents`,
     ],
   },
@@ -34,6 +35,10 @@ export const AREAS = {
   },
   heap: {
     sources: ['domain/capacity/ensemble/heap', 'domain/capacity/plan/machine'],
-    tests: ['domain/capacity/ensemble/heap', 'domain/capacity/plan/machine'],
+    tests: [
+      'domain/capacity/ensemble/heap',
+      'domain/capacity/plan/machineSizes',
+      'domain/capacity/plan/machine',
+    ],
   },
 };

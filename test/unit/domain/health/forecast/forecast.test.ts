@@ -47,6 +47,12 @@ describe('forecastLimit', () => {
     expect(daysUntil(history, 1000)).toEqual([near(50), near(50), near(50)]);
   });
 
+  it('gives a range around a crossing between two daily peaks', () => {
+    const history = sample(28, 1, (day) => 500 + 10 * day);
+    // The limit is reached after 5.5 days, so the first peak above it is on day 6.
+    expect(daysUntil(history, 555)).toEqual([5, 6, 6]);
+  });
+
   it('recognizes compound growth', () => {
     const history = sample(42, 24, (day) => 500 * 2 ** (day / 30));
     expect(daysUntil(history, 4000)).toEqual([near(90), near(90), near(90)]);

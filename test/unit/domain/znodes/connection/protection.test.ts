@@ -13,7 +13,10 @@ import { findLoadRefusal } from '../../../../../src/domain/znodes/connection/loa
 import {
   decideProtection,
   type Evidence,
+  isProtected,
   type Subject,
+  withInherited,
+  withoutInherited,
 } from '../../../../../src/domain/znodes/connection/protection';
 import { matchEnsemble } from '../../../../../src/services/znodes/undo/undoFiles';
 import type { JournalHeader } from '../../../../../src/services/znodes/undo/undoLines';
@@ -150,12 +153,70 @@ describe('decideProtection', () => {
     ['a copy, after "same"', { own, identity: copy }, said('same', copy), 'production readOnly'],
     ['a copy, after an answer about another', { own, identity: copy }, said('different', read(15, PODS, [])), 'unsure'],
     ['the original, whatever was answered', { own, identity: same }, said('different', same), 'production readOnly'],
+    ['a remote address that now leads to other data', { identity: dev, ...direct }, { sharesAddress: true }, 'production readOnly'],
+    ['a tunnel on its usual port', { identity: same }, { sharesAddress: true }, 'production readOnly'],
+    ['a listed member of the known ensemble', { identity: same }, { listedAs: 'distinctive' }, 'production readOnly'],
+    ['a second ensemble that shares one machine', { identity: read(20, 'b.corp.example,c.corp.example', [[7, 3]]) }, { listedAs: 'distinctive' }, 'unsure'],
+    ['a listed address before it connects', {}, { listedAs: 'distinctive' }, 'production readOnly'],
+    ['a listed address that shows nothing', { identity: OPAQUE }, { listedAs: 'distinctive' }, 'production readOnly'],
+    ['a listed member, if the other showed nothing', { identity: same }, { known: OPAQUE, listedAs: 'distinctive' }, 'production readOnly'],
+    ['a remote server that shows nothing', { identity: OPAQUE, ...direct }, { known: undefined }, ''],
+    ['a tunnel that shows its members', { identity: read(20, FQDN, [], HIDDEN) }, { known: undefined }, ''],
+    ['a tunnel that shows its znodes', { identity: read(20, undefined, OLD) }, { known: undefined }, ''],
+    ['a tunnel before it connects', {}, { hasGap: true, rivals: [same] }, ''],
+    ['a development server, if records are lost', { identity: dev }, { hasGap: true }, 'unsure'],
+    ['the original, if records are lost', { identity: same }, { hasGap: true }, 'production readOnly'],
+    ['one of the ensembles that the other has led to', { identity: dev }, { rivals: [known, dev] }, 'unsure'],
+    ['none of them', { identity: dev }, { rivals: [known] }, ''],
+    ['a copy, after "writable"', { own, identity: copy }, said('writable', copy), 'production'],
+    ['a copy that has a new znode since "different"', { own, identity: read(21, '', [...OLD, ...NEW]) }, said('different', copy), ''],
+    ['a tunnel that still shows nothing, after "different"', { identity: OPAQUE }, said('different', OPAQUE), ''],
+    ['a tunnel that shows nothing since "different"', { identity: OPAQUE }, said('different', copy), 'unsure'],
+    ['a remote server that shows nothing since "different"', { identity: OPAQUE, ...direct }, said('different', copy), ''],
+    ['a writable tunnel before it connects', { own }, { listedAs: 'distinctive', ...said('writable', same) }, 'production readOnly'],
+    ['a tunnel marked as production, beside a read-only one', { own: { ...own, production: true }, identity: same }, { other: { ...other, production: false } }, 'production readOnly'],
+    ['a copy of a read-only ensemble', { identity: copy }, { other: { ...other, production: false } }, 'unsure'],
+    ['a copy of a production ensemble', { identity: copy }, { other: { ...other, readOnly: false } }, 'unsure'],
+    ['a copy that is production anyway', { own: { ...own, production: true }, identity: copy }, {}, 'production'],
+    ['a copy of an unprotected ensemble', { identity: copy }, { other: profile('dev') }, ''],
   ])('protects %s', (_, subject, evidence, expected) => {
     const { production, readOnly, unsure } = decideProtection({ isForwardable: true, ...subject }, [
       { other, sharesAddress: false, known, ...evidence },
     ]);
     const flags = [production && 'production', readOnly && 'readOnly', unsure[0] && 'unsure'];
     expect(flags.filter(Boolean).join(' ')).toBe(expected);
+  });
+});
+
+it.each<[Partial<ConnectionProfile>, boolean]>([
+  [{}, false],
+  [{ production: true }, true],
+  [{ readOnly: true }, true],
+  [{ readOnly: true, origin: 'workspace' }, true],
+  [{ readOnly: true, origin: 'sandbox' }, false],
+])('passes on the flags of a connection with %o: %s', (settings, expected) => {
+  expect(isProtected(profile('other', settings))).toBe(expected);
+});
+
+describe('inherited flags', () => {
+  const prod = profile('prod');
+  const none = { production: undefined, readOnly: undefined, unsure: [] };
+  const [production, readOnly] = [{ production: true }, { readOnly: true }];
+  const both = { production: prod, readOnly: prod };
+
+  // prettier-ignore
+  it.each([
+    [{}, {}, {}],
+    [{}, { production: prod }, { ...production, inherited: { production: prod.name } }],
+    [{}, { readOnly: prod }, { ...readOnly, inherited: { readOnly: prod.name } }],
+    [production, both, { ...readOnly, inherited: { readOnly: prod.name } }],
+    [readOnly, both, { ...production, inherited: { production: prod.name } }],
+    [{ ...production, ...readOnly }, both, {}],
+  ])('are added to %o, name their source, and are never saved (%#)', (settings, sources, added) => {
+    const own = profile('own', settings);
+    const effective = withInherited(own, { ...none, ...sources });
+    expect(effective).toEqual({ ...own, ...added });
+    expect(withoutInherited(effective)).toEqual(own);
   });
 });
 

@@ -2,9 +2,13 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { PERMISSIONS, type AclEntry } from '../../../../../src/domain/znodes/acl';
 import { diffAcls, updateAcl } from '../../../../../src/domain/znodes/aclEdit';
-import { ROOT } from '../../../../../src/domain/znodes/path';
+import { ROOT, type ZPath } from '../../../../../src/domain/znodes/path';
 import type { ZnodeStat } from '../../../../../src/domain/znodes/stat';
-import { findAccessChanges } from '../../../../../src/services/znodes/changes/accessChanges';
+import {
+  findAccessChanges,
+  isOpening,
+} from '../../../../../src/services/znodes/changes/accessChanges';
+import type { UpdateDraft } from '../../../../../src/services/znodes/changes/changePlan';
 
 type Acl = readonly AclEntry[];
 
@@ -29,10 +33,17 @@ const acls = fc.array(
 const allows = (acl: Acl, client: string, bit: number) =>
   acl.some((e) => (e.permissions & bit) !== 0 && [client, 'world anyone'].includes(nameOf(e)));
 
-function findChanges(currentAcl: Acl | undefined, acl: Acl) {
-  const update = { path: ROOT, expected: {} as ZnodeStat, acl, currentAcl, journaledBytes: 0 };
-  return findAccessChanges({ creates: [], updates: [update], who: WHO });
+type Plan = Parameters<typeof findAccessChanges>[1];
+const UPDATE = { path: ROOT, expected: {} as ZnodeStat, journaledBytes: 0 };
+
+function findIn(updates: Partial<UpdateDraft>[], plan?: Plan) {
+  const drafts = updates.map((update) => ({ ...UPDATE, ...update }));
+  return findAccessChanges({ creates: [], updates: drafts, who: WHO }, plan);
 }
+const findChanges = (currentAcl: Acl | undefined, acl: Acl) => findIn([{ acl, currentAcl }]);
+const summarize = (changes: ReturnType<typeof findIn>) =>
+  changes.map((change) => `${change.kind} ${nameOf(change.entry)}`);
+const MINE = [entry(ME, 31)];
 
 describe('findAccessChanges', () => {
   it('reports a gain or a loss exactly if another client has one', () => {
@@ -59,6 +70,92 @@ describe('findAccessChanges', () => {
 
   it('reports a loss if the current ACL is unknown', () => {
     expect(findChanges(undefined, [entry(ME, 31)])).toMatchObject([{ kind: 'revoked' }]);
+  });
+
+  it.each([
+    ['our user', ME, []],
+    ['the auth scheme', 'auth', []],
+    ['our name in another scheme', 'sasl me', ['granted sasl me']],
+  ])('leaves out only our own gains: %s', (_, name, expected) => {
+    const others = [entry('sasl ops', 1)];
+    expect(summarize(findChanges(others, [...others, entry(name, 1)]))).toEqual(expected);
+  });
+
+  it.each([
+    ['no identities', undefined, ME],
+    ['world as an identity', [{ scheme: 'world', user: 'anyone' }], 'world anyone'],
+  ])('takes an entry for another client’s if the server reports %s', (_, who, name) => {
+    const update = { ...UPDATE, currentAcl: [entry('auth', 31)], acl: [entry(name, 1)] };
+    expect(summarize(findAccessChanges({ creates: [], updates: [update], who }))).toEqual([
+      `granted ${name}`,
+    ]);
+  });
+
+  it('lists each change once, with all its znodes', () => {
+    const acl = [...MINE, entry('sasl ops', 1), entry('sasl ops', 2)];
+    const paths = ['/a', '/b', '/c'] as ZPath[];
+    expect(findIn(paths.map((path) => ({ path, acl, currentAcl: MINE })))).toEqual([
+      { kind: 'granted', entry: entry('sasl ops', 3), paths },
+    ]);
+  });
+
+  it.each([
+    ['world anyone', true],
+    ['ip 10.0.0.0/8', true],
+    ['sasl ops', false],
+  ])('counts a gain of %s, but never a loss, as an opening: %s', (name, expected) => {
+    const wider = [...MINE, entry(name, 1)];
+    expect(findChanges(MINE, wider).map(isOpening)).toEqual([expected]);
+    expect(findChanges(wider, MINE).map(isOpening)).toEqual([false]);
+  });
+});
+
+describe('a protected value', () => {
+  const shared = [...MINE, entry('sasl ops', PERMISSIONS.read)];
+  const data = Buffer.from('secret');
+  const copied = { data, sourceAcl: MINE, currentAcl: shared };
+  const DISCLOSED = ['disclosed sasl ops'];
+
+  // prettier-ignore
+  it.each<[string, Plan, Partial<UpdateDraft>, string[]]>([
+    ['is disclosed by a copy', { kind: 'copy' }, {}, DISCLOSED],
+    ['is disclosed by a move', { kind: 'move' }, {}, DISCLOSED],
+    ['is disclosed to anyone', { kind: 'copy' }, { currentAcl: [entry('world anyone', 1)] }, ['disclosed world anyone']],
+    ['is not disclosed to those who can only write', { kind: 'copy' }, { currentAcl: [entry('sasl ops', 2)] }, []],
+    ['is not disclosed to those who could read it', { kind: 'copy' }, { sourceAcl: shared }, []],
+    ['is not disclosed if its ACL comes along', { kind: 'copy' }, { acl: MINE }, ['revoked sasl ops']],
+    ['is not disclosed if it is empty', { kind: 'copy' }, { streamedBytes: 0 }, []],
+    ['may have other readers on another connection', { kind: 'copy', isFromElsewhere: true }, {}, []],
+    ['may have other readers after a sync', { kind: 'sync' }, {}, []],
+  ])('%s', (_, plan, update, expected) => {
+    expect(summarize(findIn([{ ...copied, ...update }], plan))).toEqual(expected);
+  });
+
+  const lostOriginals = [{ path: '/secret' as ZPath, acl: MINE }];
+
+  it.each<[string, Partial<UpdateDraft>, string[]]>([
+    ['is disclosed by the ACL that stays', {}, DISCLOSED],
+    ['is not disclosed by the ACL that goes', { acl: MINE }, ['revoked sasl ops']],
+    ['is not disclosed if it is empty', { data: new Uint8Array() }, []],
+    ['is not disclosed if it is not written', { data: undefined }, []],
+  ])('from a renamed file %s', (_, update, expected) => {
+    expect(summarize(findIn([{ data, currentAcl: shared, lostOriginals, ...update }]))).toEqual(
+      expected,
+    );
+  });
+
+  it('from a renamed file is disclosed by a new znode, and names its original', () => {
+    const origin = { sourceAcl: undefined, aclFrom: 'parent', lostOriginals } as const;
+    const create = {
+      path: ROOT,
+      data,
+      acl: shared,
+      mode: { kind: 'persistent' },
+      ...origin,
+    } as const;
+    expect(findAccessChanges({ creates: [create], updates: [], who: WHO })).toMatchObject([
+      { kind: 'disclosed', entry: { id: 'ops' }, lostOriginal: '/secret' },
+    ]);
   });
 });
 

@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { AclEntry } from '../../../../../src/domain/znodes/acl';
 import { ROOT, type ZPath } from '../../../../../src/domain/znodes/path';
-import { findPermissionLosses } from '../../../../../src/services/znodes/changes/lockout';
+import {
+  findPermissionLosses,
+  isAuthenticated,
+} from '../../../../../src/services/znodes/changes/lockout';
 import { Canceled } from '../../../../../src/ui/shared/prompts/prompter';
 import type { ChangeServices } from '../../../../../src/ui/shared/znodes/runChange';
 import { applyDifferences } from '../../../../../src/ui/znodes/subtrees/apply';
@@ -17,6 +20,8 @@ const bob = [
 ];
 const anonymous = bob.slice(0, 1);
 const all = (scheme: string, id: string): AclEntry => ({ scheme, id, permissions: 31 });
+const BOB = all('digest', 'bob:h');
+const WORLD = [{ scheme: 'world', user: 'anyone' }];
 
 const CERTAIN = ['admin certain', 'read certain', 'write certain'];
 const UNCERTAIN = ['admin uncertain', 'read uncertain', 'write uncertain'];
@@ -61,6 +66,32 @@ describe('findPermissionLosses', () => {
     ],
     ['is uncertain about an IP range', OPEN, [all('ip', '127.0.0.0/8')], bob, UNCERTAIN],
     ['is uncertain without whoAmI', OPEN, [all('digest', 'bob:h')], undefined, UNCERTAIN],
+    ['loses nothing to the auth scheme without whoAmI', OPEN, [all('auth', '')], undefined, []],
+    ['does not take world for a user', OPEN, [all('auth', '')], WORLD, CERTAIN],
+    [
+      'keeps only what an auth entry grants',
+      OPEN,
+      [{ ...all('auth', ''), permissions: 17 }],
+      bob,
+      ['write certain'],
+    ],
+    ['loses nothing if the password stays', [BOB, all('digest', 'bob:other')], [BOB], bob, []],
+    ['ignores the passwords of other users', [...OPEN, all('digest', 'bobby:h')], [BOB], bob, []],
+    [
+      'ignores the same name in another scheme',
+      [...OPEN, all('sasl', 'bob:other')],
+      [BOB],
+      bob,
+      [],
+    ],
+    ['has passwords only for digest', [...OPEN, all('digest', 'anyone:h')], OPEN, bob, []],
+    [
+      'reports a permission that the session may have had',
+      [all('ip', '127.0.0.0/8')],
+      [all('digest', 'eve:h')],
+      bob,
+      CERTAIN,
+    ],
     ['ignores permissions that the session never had', READ, READ, bob, []],
   ])('%s', (_, before, after, who, losses) => {
     const found = findPermissionLosses(before, after, who);
@@ -69,6 +100,10 @@ describe('findPermissionLosses', () => {
     );
     expect(labels).toEqual(losses);
   });
+});
+
+it('counts a session as authenticated only if it has a user', () => {
+  expect([bob, anonymous, WORLD].map(isAuthenticated)).toEqual([true, false, false]);
 });
 
 it('warns about a lockout before applying the ACLs of another subtree', async () => {

@@ -34,6 +34,11 @@ const CHANGES = {
   create: { after: { ...after, checksum } },
   'unconfirmed create': { after: { ...after, checksum, czxid: PENDING_CZXID } },
   save: { before, after: newValue },
+  'save under a masked ACL': { before: { ...before, acl: MASKED }, after: newValue },
+  'change of a password': {
+    before,
+    after: { ...after, acl: [{ scheme: 'digest', id: 'bob:new', permissions: 31 }] },
+  },
   'ACL change': { before, after: { ...after, acl: acl(OURS) } },
   'change of a masked ACL': {
     before: { ...before, acl: MASKED },
@@ -45,6 +50,8 @@ const CHANGES = {
 
 const [written, aclSet, recreated] = [{ version: 1 }, { aversion: 1 }, { czxid: 9n }];
 const both = { ...written, ...aclSet };
+/** Deleted by a later change, and brought back by its undo. */
+const restored = (list: string) => ({ ...now('old', recreated, list), revision: stat });
 
 describe('decideUndo', () => {
   it.each<[keyof typeof CHANGES, string, string, CurrentZnode | 'hidden' | undefined]>([
@@ -54,12 +61,14 @@ describe('decideUndo', () => {
     ['delete', 'is back with another value', 'exists', now('theirs', recreated)],
     ['delete', 'was changed instead', 'changed', now('theirs', written)],
     ['delete', 'is hidden', 'exists', 'hidden'],
+    ['delete', 'is back but unreadable', 'exists', now(undefined, recreated)],
     ['delete of our ephemeral', 'is missing', 'recreate', undefined],
     ['delete of their ephemeral', 'is missing', 'ephemeral', undefined],
     ['create', 'is missing', 'none', undefined],
     ['create', 'is untouched', 'delete', now(undefined)],
     ['create', 'has our value again', 'delete', now('new', { version: 2 })],
     ['create', 'was written', 'changed', now('theirs', written)],
+    ['create', 'was written and is unreadable', 'changed', now(undefined, written)],
     ['create', 'was re-created with our value', 'changed', now('new', recreated)],
     ['create', 'is hidden', 'noPermission', 'hidden'],
     ['unconfirmed create', 'has our value', 'delete', now('new')],
@@ -73,13 +82,30 @@ describe('decideUndo', () => {
     ['save', 'has their value at our version', 'changed', now('theirs', written)],
     ['save', 'was re-created with our value', 'changed', now('new', { ...written, ...recreated })],
     ['save', 'is unreadable', 'noPermission', now(undefined, written)],
+    [
+      'save',
+      'has our value and a masked ACL',
+      'revert data',
+      { ...now('new', written), acl: MASKED },
+    ],
     ['ACL change', 'was never written', 'none', now('old')],
     ['ACL change', 'has its old ACL again', 'none', now('old', { aversion: 2 })],
     ['ACL change', 'has our ACL', 'revert acl', now('old', aclSet, OURS)],
     ['ACL change', 'has their ACL', 'changed', now('old', aclSet, THEIRS)],
     ['ACL change', 'has our ACL and their value', 'changed', now('secret', both, OURS)],
+    ['ACL change', 'has our ACL and was rewritten', 'changed', now('old', both, OURS)],
+    ['ACL change', 'was restored with our ACL', 'revert acl', restored(OURS)],
+    ['ACL change', 'was restored with their ACL', 'changed', restored(THEIRS)],
     ['ACL change', 'has a masked ACL', 'noPermission', { ...now('old', aclSet), acl: MASKED }],
     ['change of a masked ACL', 'has our ACL', 'noAcl', now('old', aclSet, OURS)],
+    ['change of a masked ACL', 'was never written', 'none', now('old', {}, THEIRS)],
+    ['save under a masked ACL', 'has our value', 'revert data', now('new', written)],
+    [
+      'change of a password',
+      'has a masked ACL',
+      'noPermission',
+      { ...now('old', aclSet), acl: MASKED },
+    ],
     ['change of both', 'has both', 'revert data acl', now('new', both, OURS)],
     ['change of both', 'has only our value', 'revert data', now('new', written)],
     ['change of both', 'has only our ACL', 'revert acl', now('old', aclSet, OURS)],
@@ -101,4 +127,15 @@ describe('decideUndo', () => {
       update: { data: before.data, acl: before.acl, sourceAcl: before.acl, expected: current.stat },
     });
   });
+
+  it.each([
+    ['save', now('new', { ...written, dataLength: 40 }), 3 + 40],
+    ['ACL change', now('old', aclSet, OURS), 0],
+  ] as const)(
+    'journals both values only if it reverts one: %s',
+    (change, current, journaledBytes) => {
+      const decision = decideUndo({ path: at, ...CHANGES[change] }, current, SESSION);
+      expect(decision).toMatchObject({ update: { journaledBytes } });
+    },
+  );
 });
