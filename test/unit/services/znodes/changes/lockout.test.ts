@@ -67,6 +67,13 @@ describe('findPermissionLosses', () => {
     ['is uncertain about an IP range', OPEN, [all('ip', '127.0.0.0/8')], bob, UNCERTAIN],
     ['is uncertain without whoAmI', OPEN, [all('digest', 'bob:h')], undefined, UNCERTAIN],
     ['loses nothing to the auth scheme without whoAmI', OPEN, [all('auth', '')], undefined, []],
+    [
+      'loses what an auth entry lacks, without whoAmI',
+      OPEN,
+      [{ ...all('auth', ''), permissions: 17 }],
+      undefined,
+      ['write certain'],
+    ],
     ['does not take world for a user', OPEN, [all('auth', '')], WORLD, CERTAIN],
     [
       'keeps only what an auth entry grants',

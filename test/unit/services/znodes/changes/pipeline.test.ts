@@ -101,6 +101,7 @@ describe('reviewChange', () => {
     ['deleting it with undo turned off', deleting(unreadable), [], 'off', UNDO_OFF],
     ['deleting it in an undo', { ...deleting(unreadable), kind: 'restore' }, [], 'impossible'],
     ['moving it', deleting({ ...unreadable, dependsOn: path('/new') }), [], 'impossible'],
+    ['overwriting the value of another session', updating({ data, expected: { ...STAT, ephemeralOwner: -1n } }), ['hazard'], 'full'],
     ['deleting an ephemeral value', deleting({ loss: 'ephemeral' }), [], 'impossible'],
     ['deleting a value with a masked ACL', deleting({ acl: [{ scheme: 'digest', id: 'bob:x', permissions: 31 }] }), [], 'full'],
     ['a delete that exceeds the journal', deleting(unreadable), ['noUndo'], 'tooLarge', journalOf(1)],
