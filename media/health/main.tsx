@@ -68,7 +68,11 @@ function show(): void {
   const hasPrometheus = limits?.prometheus === 'set';
   render(
     <HealthContext.Provider value={{ ...data, preferences, setPreferences, openSection, post }}>
-      {status.rollout && <Rollout {...status.rollout} />}
+      {status.rollout && (
+        <Rollout {...status.rollout}>
+          <Tiles>{status.tiles.map(toTile)}</Tiles>
+        </Rollout>
+      )}
       {/* A complete rollout is the whole page, until the user goes back. */}
       {status.rollout?.ending !== 'done' && (
         <>

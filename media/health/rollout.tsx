@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import type { ComponentChildren } from 'preact';
 import type { RolloutRow } from '../../src/domain/operations/rollout/progress';
 import type { FromHealthPage } from '../../src/protocol/health';
 import type { RolloutInstruction, RolloutRequest, RolloutView } from '../../src/protocol/rollout';
@@ -21,17 +22,14 @@ const ENDING_TONES = {
   stopped: 'warning',
   canceled: 'info',
 } as const;
-const ROW_TONES: Partial<Record<RolloutRow['phase'], PageTone>> = {
-  acting: 'info',
-  syncing: 'info',
-  done: 'healthy',
-  failed: 'error',
-};
 
 const request = (request: RolloutRequest): FromHealthPage => ({ type: 'rollout', request });
 
-/** Shows a rollout's current step or result, and one row per server. */
-export function Rollout(view: RolloutView) {
+/** Shows a rollout's current step or result, and one row per server. `children` show while it runs. */
+export function Rollout({
+  children,
+  ...view
+}: RolloutView & { readonly children: ComponentChildren }) {
   const { ending, title, explanation, fraction, rows, laterSteps, instruction } = view;
   const { evidence, followUp } = view;
   const [lead, ...details] = [...explanation, ...(followUp ? [followUp.text] : [])];
@@ -69,10 +67,16 @@ export function Rollout(view: RolloutView) {
               cell: ({ label }) => l10n.t('Server {0}', label),
             },
             { title: l10n.t('Host'), cell: ({ host }) => <span class="note">{host}</span> },
-            { title: l10n.t('Status'), kind: 'wide', cell: (row) => <Status {...row} /> },
+            { title: l10n.t('Progress'), cell: (row) => <Phase {...row} /> },
+            {
+              title: l10n.t('Status'),
+              kind: 'wide',
+              cell: ({ text }) => <span class="note">{text}</span>,
+            },
           ]}
         />
       )}
+      {!ending && children}
       {laterSteps.length > 0 && (
         <Disclosure id="steps" title={l10n.t('Remaining steps')} hint={laterSteps.length}>
           {laterSteps.map((step) => (
@@ -133,13 +137,19 @@ function HealthLink() {
   );
 }
 
-function Status({ phase, text }: RolloutRow) {
-  const tone = ROW_TONES[phase];
-  if (!tone) return <span class="note">{text}</span>;
+function Phase({ phase }: RolloutRow) {
+  if (phase === 'unchanged') return null;
+  if (phase === 'pending') return <>{l10n.t('Waiting')}</>;
+  const [tone, text]: [PageTone, string] =
+    phase === 'done'
+      ? ['healthy', l10n.t('Done')]
+      : phase === 'failed'
+        ? ['error', l10n.t('Failed')]
+        : ['info', l10n.t('In progress')];
   return (
-    <>
+    <strong>
       <ToneSymbol tone={tone} /> {text}
-    </>
+    </strong>
   );
 }
 

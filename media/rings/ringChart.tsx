@@ -102,13 +102,13 @@ function describeArcs(
   highlighted: ServerShare | undefined,
   hasKeys: boolean,
 ) {
+  if (highlighted) return l10n.t('Raised: {0}', highlighted.name);
   const owners =
     moved.length > 0 ? l10n.t('Ring: owners before') : l10n.t('Ring: all hashes, by owner');
   return [
     hasPositions ? owners : l10n.t('Ring: shares, not positions'),
     hasKeys && l10n.t('Inside: keys'),
     moved.length > 0 && l10n.t('Outer band: new owners'),
-    highlighted && l10n.t('Raised: {0}', highlighted.name),
   ]
     .filter(Boolean)
     .join(' · ');

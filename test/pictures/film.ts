@@ -19,8 +19,9 @@ export interface Film {
 /** Draws a mouse pointer, because screenshots omit it and viewers need to see what is clicked. */
 const POINTER = `(() => {
   const pointer = document.createElement('div');
+  pointer.id = 'pointer';
   pointer.style.cssText = 'position:fixed;z-index:99999;pointer-events:none;width:20px;height:20px;' +
-    'background:#000;border:0;clip-path:polygon(0 0,0 80%,22% 62%,36% 94%,50% 88%,36% 57%,62% 57%)';
+    'left:-20px;background:#fff;clip-path:polygon(0 0,0 80%,22% 62%,36% 94%,50% 88%,36% 57%,62% 57%)';
   document.body.append(pointer);
   addEventListener('mousemove', ({ clientX, clientY }) => {
     pointer.style.left = clientX + 'px';
@@ -40,7 +41,8 @@ export async function startFilm(page: Page): Promise<Film> {
       frames.push('-d', String(ms), path);
     },
     async save(file) {
-      const options = ['-loop', '0', '-lossy', '-q', '70', '-m', '6'];
+      await page.evaluate(`document.getElementById('pointer').remove()`);
+      const options = ['-loop', '0', '-lossy', '-q', '60', '-m', '6'];
       await promisify(execFile)('img2webp', [...options, ...frames, '-o', file]);
       await rm(folder, { recursive: true });
     },

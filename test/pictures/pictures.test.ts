@@ -1,38 +1,19 @@
 import { readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { chromium } from 'playwright-core';
-import { expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { encodeUtf8 } from '../../src/domain/common/textCoding';
 import { childPath, type ZPath } from '../../src/domain/znodes/path';
-import { startChurn } from '../../src/sandbox/sample/churn';
-import { ORDER_PROVIDERS, providerName } from '../../src/sandbox/sample/data/dubbo';
-import { loadSample } from '../../src/sandbox/sample/load';
-import type { ZkClient } from '../../src/zk/api/client';
+import { curatorInstance, INVENTORY } from '../../src/sandbox/sample/data/curator';
 import { createNodeClient } from '../../src/zk/engine/nodeClient';
-import { startKazoo } from '../tools/kazoo.mjs';
 import { ensureChromium } from '../tools/vscode/chromium.mjs';
-import { startEnsemble } from '../tools/zookeeper/server.mjs';
-import { openWorkbench, type OpenOptions } from '../ui/support/openWorkbench';
-import { connect, local } from '../ui/support/scene';
+import { Dialog } from '../ui/support/dialog';
+import { cleanUpAfterFailures } from '../ui/support/failures';
+import { openSample, type Sample } from '../ui/support/sample';
+import { unfold } from '../ui/support/sections';
 import type { Workbench } from '../ui/support/workbench';
 import { startFilm } from './film';
 
-// `npm run pictures` captures the manual's screenshots from the running extension, so they stay
-// accurate.
-const NAME = 'Production';
-
-/**
- * Saves a screenshot as WebP, because the images ship with the extension. Uses CDP since Playwright
- * cannot write WebP.
- */
-async function capture({ page }: Workbench, name: string): Promise<void> {
-  const browser = await page.context().newCDPSession(page);
-  const { data } = await browser.send('Page.captureScreenshot', { format: 'webp', quality: 85 });
-  await writeFile(`media/docs/${name}.webp`, Buffer.from(data, 'base64'));
-}
-
-const connections = (server: { readonly connectString: string }) => ({
-  'zookeeperWorkbench.connections': [{ ...local(server), name: NAME }],
-});
+// `npm run pictures` captures the manual's screenshots from the sample, so they stay accurate.
 
 /** The Marketplace does not accept SVG icons. */
 it('renders the extension icon', async () => {
@@ -48,73 +29,105 @@ it('renders the extension icon', async () => {
   await browser.close();
 });
 
-/** Runs `task` in a new window with the extension's view open. */
-async function withWindow(
-  options: OpenOptions,
-  task: (workbench: Workbench) => Promise<void>,
-): Promise<void> {
-  const workbench = await openWorkbench({
-    viewport: { width: 1280, height: 800 },
-    ...options,
+const SERVICE = ['Sample', 'dubbo', 'com.example.OrderService'];
+/** A key of the server that the ring's picture removes. */
+const KEY = 'order-1042';
+
+/** Opens a window for the enclosing suite. */
+function useSample(churn: boolean): () => Sample {
+  let sample: Sample;
+  beforeAll(async () => {
     // Use the default layout that users see, including rounded corners.
-    settings: { 'window.density.layout': 'default', ...options.settings },
+    const settings = { 'window.density.layout': 'default', 'breadcrumbs.enabled': false };
+    sample = await openSample({ churn, settings, viewport: { width: 1280, height: 760 } });
+    await sample.workbench.closeEditors();
+    return () => sample.close();
   });
-  try {
-    await workbench.openContainer();
-    await task(workbench);
-  } finally {
-    await workbench.close();
-  }
+  cleanUpAfterFailures(() => sample.workbench);
+  return () => sample;
 }
 
-/** Runs `task` against a three-server ensemble under steady load. */
-async function underLoad(
-  task: (ensemble: Awaited<ReturnType<typeof startEnsemble>>) => Promise<void>,
-): Promise<void> {
-  const ensemble = await startEnsemble(3);
-  const kazoo = await startKazoo(ensemble.connectString);
-  const stopLoad = new AbortController();
-  const load = (async () => {
-    await kazoo.create('/load');
-    for (let i = 0; !stopLoad.signal.aborted; i++) {
-      // Killing a server for the screenshot can drop this connection.
-      await kazoo.createMany(`/load/${i}-`, 50).catch(() => undefined);
+/** Saves a screenshot as WebP, which Playwright can't write, because it ships with the extension. */
+async function capture({ page }: Workbench, name: string): Promise<void> {
+  const browser = await page.context().newCDPSession(page);
+  const { data } = await browser.send('Page.captureScreenshot', { format: 'webp', quality: 75 });
+  await writeFile(`media/docs/${name}.webp`, Buffer.from(data, 'base64'));
+}
+
+async function showRing(workbench: Workbench, onButton?: () => Promise<void>): Promise<void> {
+  await workbench.expand(...SERVICE, 'providers');
+  await workbench.sideBar.settled();
+  const row = await workbench.rowByPath(...SERVICE, 'providers');
+  await row.hover();
+  const button = row.getByRole('button', { name: 'Show Hash Ring' });
+  await button.hover();
+  await onButton?.();
+  await button.click();
+  await workbench.webview().locator('table.servers .name').first().waitFor();
+}
+
+async function typeKey(workbench: Workbench): Promise<void> {
+  await workbench.webview().locator('#key').fill(KEY);
+  await workbench
+    .webview()
+    .locator('.key .answer', { hasText: `${KEY} →` })
+    .waitFor();
+}
+
+describe('the static sample', () => {
+  const sample = useSample(false);
+
+  it('records the tour', async () => {
+    const { workbench, connectString } = sample();
+    const client = createNodeClient({ connectString });
+    await client.connect();
+    await workbench.expand('Sample', 'config', 'gateway');
+    await workbench.sideBar.click('Sample', 'config', 'gateway', 'routes.json');
+    await expect.poll(() => workbench.editorText()).toContain('"routes"');
+    await workbench.sideBar.settled();
+    const film = await startFilm(workbench.page);
+    await film.show(1_800);
+    for (const name of ['inventory-6', 'inventory-7']) {
+      const data = encodeUtf8(curatorInstance(name));
+      await client.create(childPath(INVENTORY as ZPath, name), data, { mode: 'ephemeral' });
+      await expect.poll(() => workbench.sideBar.badge(workbench.row(name))).toBe('+');
+      await film.show(1_100);
     }
-  })();
-  try {
-    await task(ensemble);
-  } finally {
-    stopLoad.abort();
-    await load;
-    await kazoo.kill();
-    await ensemble.stop();
-  }
-}
-
-/** Runs `task` with the full sample data loaded and churn turned off. */
-async function withSample(
-  task: (workbench: Workbench, client: ZkClient) => Promise<void>,
-): Promise<void> {
-  const ensemble = await startEnsemble(1);
-  const newClient = () => createNodeClient({ connectString: ensemble.connectString });
-  const client = newClient();
-  await client.connect();
-  await loadSample(client);
-  const members = await startChurn(newClient, { still: true });
-  const settings = connections(ensemble);
-  const viewport = { width: 1280, height: 900 }; // tall enough for the ring page
-  await withWindow({ theme: 'light', settings, viewport }, async (workbench) => {
-    await connect(workbench, NAME);
-    await task(workbench, client);
+    await client.close();
+    await workbench.sideBar.collapse('Sample', 'config');
+    await workbench.sideBar.collapse('Sample', 'services');
+    await showRing(workbench, () => film.show(1_400));
+    await typeKey(workbench);
+    await film.show(3_000);
+    await film.save('media/docs/tour.webp');
+    await workbench.closeEditors();
   });
-  await members.stop();
-  await client.close();
-  await ensemble.stop();
-}
 
-it('captures search results', async () => {
-  await withSample(async (workbench) => {
-    await workbench.contextMenu(workbench.row(NAME), 'Find and Replace (Search)…');
+  it('captures the ring with a key and a what-if', async () => {
+    const { workbench } = sample();
+    await showRing(workbench);
+    await typeKey(workbench);
+    await workbench.webview().getByRole('button', { name: 'Remove 10.0.0.39' }).click();
+    await workbench.webview().locator('.result', { hasText: 'move' }).waitFor();
+    await workbench.webview().locator('h1').click();
+    await capture(workbench, 'ring');
+    await workbench.closeEditors();
+  });
+
+  it('captures the plan', async () => {
+    const { workbench } = sample();
+    await workbench.hideSideBar();
+    await workbench.openFile('search.zkplan.json');
+    await workbench.webview().locator('.latency .own').waitFor();
+    await workbench.webview().locator('h1').click();
+    await capture(workbench, 'plan');
+    await workbench.closeEditors();
+    await workbench.openContainer();
+  });
+
+  it('captures search results', async () => {
+    const { workbench } = sample();
+    await workbench.contextMenu(workbench.row('Sample'), 'Find and Replace (Search)…');
     await workbench.webview().getByRole('textbox', { name: 'Search' }).fill('order');
     await workbench.page.keyboard.press('Enter');
     await workbench
@@ -127,82 +140,32 @@ it('captures search results', async () => {
   });
 });
 
-it('records the getting-started animation', async () => {
-  await withSample(async (workbench, client) => {
-    const film = await startFilm(workbench.page);
-    const service = [NAME, 'dubbo', 'com.example.OrderService'];
-    await workbench.expand(...service, 'providers');
-    await film.show(1_200);
-    for (const last of [33, 34]) {
-      const name = providerName({ host: `10.0.0.${last}`, weight: 100 });
-      await client.create(childPath(ORDER_PROVIDERS as ZPath, name), new Uint8Array(), {
-        mode: 'ephemeral',
-      });
-      const rows = () => workbench.sideBar.childrenOf(...service, 'providers');
-      await expect.poll(async () => (await rows()).join()).toContain(`10.0.0.${last}`);
-      await film.show(900);
-    }
-    await workbench.expand(NAME, 'config');
-    await (await workbench.rowByPath(NAME, 'config', 'feature-flags.json')).click();
-    await expect.poll(() => workbench.editorText()).toContain('"new-checkout"');
-    await film.show(1_800);
-    const providers = await workbench.rowByPath(...service, 'providers');
-    await providers.click({ button: 'right' });
-    await workbench.page.getByRole('menuitem', { name: 'Browse' }).hover();
-    await workbench.page.getByRole('menuitem', { name: 'Show Hash Ring' }).hover();
-    await film.show(1_200);
-    await workbench.page.getByRole('menuitem', { name: 'Show Hash Ring' }).click();
-    const ring = workbench.webview();
-    await ring.locator('table.servers .name').first().waitFor();
-    await film.show(1_800);
-    await ring.locator('#key').click();
-    await workbench.page.keyboard.type('user:42');
-    await ring.locator('.key .answer', { hasText: 'user:42 →' }).waitFor();
-    await film.show(2_400);
-    await film.save('media/docs/tour.webp');
-  });
-});
+describe('the live sample', () => {
+  const sample = useSample(true);
 
-it('captures a hash ring with one server removed', async () => {
-  const servers = Array.from({ length: 8 }, (_, i) => ({
-    address: `cache-${i + 1}.example.com:11211`,
-    weight: (i % 3) + 1,
-  }));
-  await withWindow({ viewport: { width: 1280, height: 800 } }, async (workbench) => {
-    const ring = { title: 'Caches', preset: 'twemproxy-ketama', members: { servers } };
-    await writeFile(join(workbench.workspace, 'caches.zkring.json'), JSON.stringify(ring));
-    await workbench.openFile('caches.zkring.json');
+  it('captures Health with uneven clients', async () => {
+    const { workbench } = sample();
     const page = workbench.webview();
-    await workbench.run('View: Toggle Primary Side Bar Visibility');
-    await page.getByRole('button', { name: 'Remove cache-3' }).click();
-    await page.locator('.result', { hasText: 'move' }).waitFor();
-    await page.locator('h1').hover();
-    await capture(workbench, 'ring');
+    await workbench.inlineAction(workbench.row('Sample'), 'Show Health');
+    await page.getByRole('button', { name: 'Rebalance Clients…' }).waitFor();
+    await unfold(workbench, 'balance');
+    await workbench.page.waitForTimeout(45_000); // collects the latency's trend
+    await page.locator('h1').click();
+    await capture(workbench, 'health');
+    await page.locator('[data-section="balance"] > summary').click();
   });
-});
 
-it('captures a plan report', async () => {
-  await withWindow({ viewport: { width: 1280, height: 860 } }, async (workbench) => {
-    const plan = await readFile('test/sample/plans/search.zkplan.json');
-    await writeFile(join(workbench.workspace, 'search.zkplan.json'), plan);
-    await workbench.openFile('search.zkplan.json');
-    await workbench.webview().locator('.latency .own').waitFor();
-    await workbench.run('View: Toggle Primary Side Bar Visibility');
-    await capture(workbench, 'plan');
-  });
-});
-
-it('captures the Health page after the leader was killed', async () => {
-  await underLoad(async (ensemble) => {
-    const settings = { ...connections(ensemble), 'zookeeperWorkbench.ensemble.interval': 2 };
-    await withWindow({ settings, viewport: { width: 1280, height: 860 } }, async (workbench) => {
-      await connect(workbench, NAME);
-      await workbench.run('ZooKeeper: Show Health (Monitor)');
-      await workbench.page.waitForTimeout(60_000); // collect a minute of chart data
-      await (await ensemble.leader()).kill();
-      await workbench.page.waitForTimeout(20_000); // collect chart data under the new leader
-      await workbench.webview().getByText('2 of 3', { exact: true }).waitFor({ timeout: 90_000 });
-      await capture(workbench, 'health');
-    });
+  it('captures a restart in progress', async () => {
+    const { workbench } = sample();
+    const page = workbench.webview();
+    await workbench.contextMenu(workbench.row('Sample'), 'Server', 'Rolling Restart…');
+    await (await Dialog.find(workbench.page)).press('Restart');
+    await page.getByText('stays up').waitFor();
+    // This step lasts about a second, which a locator's growing intervals could miss.
+    const progress = () => page.locator('.rollout').innerText();
+    await expect
+      .poll(progress, { interval: 20 })
+      .toMatch(/Done[^]*In progress(?!\s+in sync)[^]*2 of 3/);
+    await capture(workbench, 'restart');
   });
 });

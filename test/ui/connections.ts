@@ -116,6 +116,10 @@ export const connections = (scene: () => Scene) =>
       await follow('Find what is wrong', 'Show the Sandbox’s Health');
       await finding('limit-approaching').waitFor();
       await finding('clients-unbalanced').waitFor({ state: 'detached' });
+      await page.locator('.tab', { hasText: 'Walkthrough' }).click();
+      await page.locator('.getting-started-step', { hasText: 'Rebalance clients' }).click();
+      await page.locator('.getting-started-step').getByText('rehearse a rolling restart').click();
+      await (await Dialog.find(page)).press('Cancel');
       await workbench.closeEditors();
       await workbench.contextMenu(workbench.row('Sandbox'), 'Stop Sandbox');
       await startSandbox().waitFor();

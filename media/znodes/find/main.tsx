@@ -125,7 +125,7 @@ const Find = () => (
       </Button>
       <p role="status">{status?.text}</p>
       {status?.canDelete && isCurrent() && (
-        <Button class="delete" onClick={() => host.post({ type: 'delete' })}>
+        <Button class="secondary delete" onClick={() => host.post({ type: 'delete' })}>
           {l10n.t('Delete Znodes…')}
         </Button>
       )}

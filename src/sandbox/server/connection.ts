@@ -13,6 +13,7 @@ import {
   type ServerState,
 } from './fourLetterWords';
 import { findHandler, type Client } from './requests';
+import { simulateLatency } from './simulatedConnection';
 
 /** Maximum request size in bytes (`jute.maxbuffer`). */
 const REQUEST_LIMIT = 1_048_575;
@@ -162,7 +163,10 @@ export class ClientConnection implements Client {
     if (this.sessionId === 0n) return this.handleConnect(body);
     const [{ zxid }, start] = [this.host.db, performance.now()];
     this.handleRequest(body);
-    this.stats.addRequests(performance.now() - start, this.host.db.zxid !== zxid);
+    const { db, id } = this.host;
+    const isWrite = db.zxid !== zxid;
+    const ms = id === 0 ? performance.now() - start : simulateLatency(isWrite, db.now());
+    this.stats.addRequests(ms, isWrite);
   }
 
   private get isFull(): boolean {

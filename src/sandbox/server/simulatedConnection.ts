@@ -11,10 +11,16 @@ export interface SimulatedProfile {
 
 /** Plausible latencies in ms, since in-process requests take microseconds. */
 const LATENCY_MS = { read: 0.4, write: 2.1 };
-/** Polling rises and falls by this share in each period, so that charts look alive. */
+/** Polling and latency rise and fall by this share in each period, so that charts look alive. */
 const WAVE = { share: 0.15, seconds: 90 };
 
 let lastPort = 0;
+
+/** Returns a simulated server's latency in ms at a time in milliseconds since the epoch. */
+export function simulateLatency(isWrite: boolean, now: number): number {
+  const wave = WAVE.share * Math.cos((2 * Math.PI * now) / 1000 / WAVE.seconds);
+  return LATENCY_MS[isWrite ? 'write' : 'read'] * (1 + wave);
+}
 
 /** Makes an in-process session look like a client connection to one of the servers. */
 export class SimulatedConnection implements ReportedConnection {
@@ -39,8 +45,8 @@ export class SimulatedConnection implements ReportedConnection {
 
   /** Counts requests of this client on its server. */
   count(isWrite: boolean, times = 1): void {
-    const { stats } = this.server;
-    stats.addRequests(isWrite ? LATENCY_MS.write : LATENCY_MS.read, isWrite, times);
+    const { db, stats } = this.server;
+    stats.addRequests(simulateLatency(isWrite, db.now()), isWrite, times);
     stats.received += times;
     stats.sent += times;
     this.sent = this.received += times;

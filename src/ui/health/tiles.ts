@@ -12,6 +12,7 @@ import {
   isSilent,
 } from '../../domain/health/monitoring/ensembleSample';
 import type { Reading } from '../../domain/health/monitoring/ensembleWindow';
+import { isUneven } from '../../domain/health/rules/server/clientLoad';
 import type { HealthTile, Tone } from '../../protocol/limits';
 
 /** Shown in place of a number that is unknown. */
@@ -142,7 +143,9 @@ function clientTile(
   const reads = readings.at(-1)?.window?.reads;
   const load = reads === undefined ? '' : l10n.t('{0} reads/s', short(reads, 2));
   const isJudged = counts.length > 1 && sum(counts) >= UNBALANCED.minPerServer * counts.length;
-  const balance = imbalance ? l10n.t('uneven') : isJudged ? l10n.t('balanced') : load;
+  // A rollout hides the finding, so its absence proves no balance.
+  const isBalanced = isJudged && !isUneven(counts);
+  const balance = imbalance ? l10n.t('uneven') : isBalanced ? l10n.t('balanced') : load;
   return {
     ...tile,
     // A longer list would not fit on one line.

@@ -75,7 +75,8 @@ const FIRST_SCREEN = `() => {
   };
 }`;
 
-const runInPage = <T>(workbench: Workbench, code: string): Promise<T> =>
+/** Calls a function, given as source code, in the visible page. */
+export const runInPage = <T>(workbench: Workbench, code: string): Promise<T> =>
   workbench
     .webview()
     .locator('html')

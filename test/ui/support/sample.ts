@@ -30,6 +30,7 @@ export async function openSample(options: OpenOptions & { churn: boolean }): Pro
       settings: { ...userSettings(sandbox), ...options.settings },
     });
     await workbench.sideBar.root.getByText('inventory-1').first().waitFor({ timeout: 60_000 });
+    await workbench.page.locator('.tab', { hasText: 'README.md' }).waitFor();
     return { workbench, connectString: sandbox.connectString, close };
   } catch (error) {
     await workbench?.screenshot('failed-sample');

@@ -23,6 +23,13 @@ it.each([
   expect(`${tile?.value}: ${tile?.detail}`).toBe(expected);
 });
 
+it('never calls uneven clients balanced, even if a rollout hides the finding', () => {
+  const clients = clientsOn(20, 100, 60);
+  const { samples } = observeClients(3, clients, clients);
+  const readings = samples.map((sample) => ({ sample, window: undefined }));
+  expect(buildTiles(readings, [])[2]?.detail).toBe('');
+});
+
 it.each([
   ['33 / 13 / 0: uneven', [33, 13, 0]],
   ['94 / 90 / 116: balanced', [94, 90, 116]],
