@@ -329,7 +329,7 @@ export function parsePathArgument(text: string): ZPath {
 
 /** Creates the limiter for bulk reads and writes on an ensemble. */
 export const createRateLimiter = ({ rate }: Ensemble, signal?: AbortSignal): RateLimiter =>
-  new RateLimiter({ perSecond: rate, ...(signal && { signal }) });
+  new RateLimiter({ perSecond: rate, signal });
 
 /** Parses `--rate`, in znodes per second. Undefined means unlimited. */
 function parseRate(text: string): RateLimit {

@@ -129,7 +129,7 @@ export class ByteWriter {
 
   append(bytes: Uint8Array): void {
     const end = this.length + bytes.length;
-    if (end > this.buffer.length) this.grow(end);
+    if (end > this.buffer.length) this.buffer = Buffer.concat([this.buffer], 2 * end);
     if (bytes.length > MAX_COPIED_BYTES) this.buffer.set(bytes, this.length);
     else for (let i = 0; i < bytes.length; i++) this.buffer[this.length + i] = bytes[i] ?? 0;
     this.length = end;
@@ -145,12 +145,6 @@ export class ByteWriter {
     this.length = 0;
     await write(bytes);
     if (outputError) throw new OutputClosed();
-  }
-
-  private grow(capacity: number): void {
-    const larger = Buffer.allocUnsafe(Math.max(capacity, this.buffer.length * 2));
-    larger.set(this.buffer.subarray(0, this.length));
-    this.buffer = larger;
   }
 }
 

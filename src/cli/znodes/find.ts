@@ -46,12 +46,6 @@ export const command = defineCommand({
   run({ connection, path: top }, values) {
     const query = parseQuery(values);
     const unreadable = new UnreadableReporter();
-    const options = {
-      rules: [],
-      max: Infinity,
-      in: values.name === undefined ? ('values' as const) : ('names' as const),
-      onProgress: (znodes: number) => progress.add(znodes),
-    };
     const printMatch = (path: string, line: number, text: string): Promise<void> =>
       values.json
         ? printJson({ path, line, text })
@@ -60,7 +54,10 @@ export const command = defineCommand({
       await startReading(client, top);
       let found = 0;
       for await (const { znode, value, inName, inValue } of findZnodes(client, top, query, {
-        ...options,
+        rules: [],
+        max: Infinity,
+        in: values.name === undefined ? 'values' : 'names',
+        onProgress: (znodes) => progress.add(znodes),
         onClosed: unreadable.listen(ensemble),
         rateLimiter: createRateLimiter(ensemble),
       })) {

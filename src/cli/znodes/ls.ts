@@ -5,7 +5,6 @@ import { baseName, childPath, lineage, type ZPath } from '../../domain/znodes/pa
 import { isEphemeral, type ZnodeStat } from '../../domain/znodes/stat';
 import { readTreeInBatches } from '../../services/znodes/subtree/readTree';
 import type { ZkReader } from '../../zk/api/client';
-import type { RateLimiter } from '../../zk/api/rateLimiter';
 import { defineCommand, EXIT, JSON_LINES_OPTION, UsageError } from '../shared/command';
 import {
   CONNECTION,
@@ -53,14 +52,7 @@ export const command = defineCommand({
     const recursive = values.recursive || depth !== undefined;
     const maxDepth = recursive ? Number(depth ?? Infinity) : 1;
     return withEnsemble(connection, values, (client, ensemble) => {
-      const listing = {
-        long,
-        json,
-        recursive,
-        maxDepth,
-        ensemble,
-        rateLimiter: createRateLimiter(ensemble),
-      };
+      const listing = { long, json, recursive, maxDepth, ensemble };
       return (long || recursive ? printTree : printNames)(client, path, listing);
     });
   },
@@ -69,7 +61,6 @@ export const command = defineCommand({
 interface Listing extends Record<'long' | 'json' | 'recursive', boolean> {
   readonly maxDepth: number;
   readonly ensemble: Ensemble;
-  readonly rateLimiter: RateLimiter;
 }
 
 /** Takes one request, however many children there are. */
@@ -83,7 +74,8 @@ async function printNames(client: ZkReader, path: ZPath, listing: Listing): Prom
 }
 
 async function printTree(client: ZkReader, start: ZPath, listing: Listing): Promise<number> {
-  const { long, json, recursive, maxDepth, ensemble, rateLimiter } = listing;
+  const { long, json, recursive, maxDepth, ensemble } = listing;
+  const rateLimiter = createRateLimiter(ensemble);
   const lastLevel = lineage(start).length + maxDepth;
   const selectChildren = (path: ZPath, names: readonly string[]): readonly string[] =>
     maxDepth === Infinity || lineage(path).length < lastLevel ? names : [];

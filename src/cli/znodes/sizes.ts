@@ -36,13 +36,15 @@ export const command = defineCommand({
     const depth = parseCount(values.depth, '--depth');
     const max = values.top === undefined ? Infinity : parseCount(values.top, '--top');
     return withEnsemble(connection, values, async (client, ensemble) => {
-      const rateLimiter = createRateLimiter(ensemble);
       await startReading(client, top);
       const unreadable = new UnreadableReporter();
-      const onClosed = unreadable.listen(ensemble);
-      const tree = readTreeInBatches(client, top, { rateLimiter, onClosed });
+      const tree = readTreeInBatches(client, top, {
+        rateLimiter: createRateLimiter(ensemble),
+        onClosed: unreadable.listen(ensemble),
+        onProgress: (znodes) => progress.add(znodes),
+      });
       const found: SubtreeSize[] = [];
-      for await (const finished of sizes(withProgress(tree), depth)) found.push(...finished);
+      for await (const finished of sizes(tree, depth)) found.push(...finished);
       found.sort((a, b) => b.bytes - a.bytes || b.znodes - a.znodes || (a.path < b.path ? -1 : 1));
       for (const { znodes, bytes, path } of found.slice(0, max)) {
         await (values.json
@@ -54,13 +56,6 @@ export const command = defineCommand({
     });
   },
 });
-
-async function* withProgress<T>(batches: AsyncIterable<T[]>): AsyncGenerator<T[]> {
-  for await (const batch of batches) {
-    progress.add(batch.length);
-    yield batch;
-  }
-}
 
 function parseCount(text: string, option: string): number {
   const number = Number(text);

@@ -31,14 +31,12 @@ export async function findServer(
       sendFourLetterWord(host, port, 'srvr', options).finally(() => asking.delete(server));
     asking.set(server, reply);
     const [, mode] = /^Mode: (?!read-only)(\w+)/m.exec(await reply) ?? [];
-    return mode === undefined ? undefined : { server, mode };
+    if (mode === undefined) throw new Error('accepts no writes');
+    return { server, mode };
   });
-  const firstThat = (test: typeof isWanted): Promise<Serving | undefined> =>
-    Promise.any(
-      answers.map((answer) =>
-        answer.then((found) => (found && test(found) ? found : Promise.reject(new Error()))),
-      ),
-    ).catch(() => undefined);
-  const first = await firstThat(() => true);
-  return (await within(SILENT_MS, firstThat(isWanted))) ?? first;
+  const first = await Promise.any(answers).catch(() => undefined);
+  const wanted = Promise.any(
+    answers.map(async (one) => (isWanted(await one) ? one : Promise.reject(new Error('unwanted')))),
+  ).catch(() => undefined);
+  return (await within(SILENT_MS, wanted)) ?? first;
 }

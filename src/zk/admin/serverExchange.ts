@@ -2,23 +2,19 @@ import type { Socket } from 'node:net';
 import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
 import { abortable } from '../../base/async';
-import type { TlsOptions } from '../api/clientOptions';
 import { formatHost, type HostPort } from '../api/connectString';
 import { ServerCommandError } from '../api/serverCommandError';
 import { classifyFailure } from '../transport/classifyFailure';
 import { AddressRefused, dial, type DialOptions, isHangUp } from '../transport/dial';
 
-export interface ServerCommandOptions {
+export interface ServerCommandOptions extends Pick<
+  DialOptions,
+  'tls' | 'addressMap' | 'isAllowed'
+> {
   /** Timeout for the whole exchange: DNS, TCP, TLS and the response. Defaults to 5 seconds. */
   readonly timeoutMs?: number;
   /** Maximum response size. Defaults to 4 MiB. */
   readonly maxBytes?: number;
-  readonly tls?: TlsOptions;
-  /**
-   * Maps a `host:port` to the address to dial instead, for servers in containers or behind tunnels.
-   */
-  readonly addressMap?: Readonly<Record<string, string>>;
-  readonly isAllowed?: DialOptions['isAllowed'];
   /** Aborts the exchange, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal;
 }
@@ -56,19 +52,13 @@ export async function exchange<T>(
 async function open(
   server: HostPort,
   timeoutMs: number,
-  { tls, addressMap, isAllowed }: ServerCommandOptions,
+  options: ServerCommandOptions,
   signal: AbortSignal,
 ): Promise<Socket> {
   try {
-    const socket = await dial(server, {
-      // Leave time for a second attempt: a host can have both IPv6 and IPv4 addresses, and the
-      // first may be unreachable.
-      timeoutMs: timeoutMs / 2,
-      signal,
-      ...(tls && { tls }),
-      ...(addressMap && { addressMap }),
-      ...(isAllowed && { isAllowed }),
-    });
+    // Leave time for a second attempt: a host can have both IPv6 and IPv4 addresses, and the first
+    // may be unreachable.
+    const socket = await dial(server, { ...options, timeoutMs: timeoutMs / 2, signal });
     socket.on('error', () => {}); // the reader handles the error
     signal.addEventListener('abort', () => socket.destroy(), { once: true });
     if (signal.aborted) socket.destroy();

@@ -43,8 +43,9 @@ export interface ClientOptions {
   /** `host:port,[::1]:port/chroot` */
   readonly connectString: string;
   readonly sessionTimeoutMs?: number;
+  /** Includes any time spent waiting for a connection. */
   readonly requestTimeoutMs?: number;
-  /** Applies separately to each address of each server. */
+  /** For connecting, TLS and the handshake. Applies separately to each address of each server. */
   readonly connectTimeoutMs?: number;
   readonly credentials?: readonly Credential[];
   readonly tls?: TlsOptions;

@@ -15,9 +15,7 @@ export interface RateLimiterOptions {
   /** Defaults to `cautious`. An explicit undefined means unlimited. */
   readonly perSecond?: RateLimit;
   /** Aborting prevents new tasks from starting. Tasks in flight run to completion. */
-  readonly signal?: AbortSignal;
-  /** A monotonic clock, in milliseconds. */
-  readonly now?: () => number;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** A class of requests with similar server cost, so their latencies are comparable. */
@@ -56,7 +54,6 @@ const BURST_MS = 100;
  */
 export class RateLimiter {
   private readonly waiting: (() => void)[] = [];
-  private readonly now: () => number;
   private readonly perSecond: RateLimit;
   private reads: AdaptiveRate;
   /** Aborting prevents new tasks from starting. */
@@ -64,17 +61,14 @@ export class RateLimiter {
   private running = 0;
   private limit = INITIAL_LIMIT;
   private readonly lanes = new Map<Lane, { bestMs: number; count: number; totalMs: number }>();
-  private bucket: { budgetMs: number; filledAt: number };
+  private bucket = { budgetMs: BURST_MS, filledAt: performance.now() };
   private timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(options: RateLimiterOptions = {}) {
-    this.now = options.now ?? (() => performance.now());
-    // An explicit `perSecond: undefined` disables the rate limit.
     this.perSecond = 'perSecond' in options ? options.perSecond : 'cautious';
     const maxReads = this.perSecond === 'adaptive' ? MAX_PER_SECOND : CAUTIOUS_PER_SECOND;
     this.reads = new AdaptiveRate(maxReads);
     this.signal = options.signal;
-    this.bucket = { budgetMs: BURST_MS, filledAt: this.now() };
     this.signal?.addEventListener('abort', () => this.wakeAll(), { once: true });
   }
 
@@ -104,14 +98,14 @@ export class RateLimiter {
    * and rejects with the first error.
    */
   async forEach<T>(
-    items: Iterable<T> | AsyncIterable<T>,
+    items: Iterable<T>,
     task: (item: T) => Promise<void>,
     lane: Lane,
   ): Promise<void> {
     const inFlight = new Set<Promise<void>>();
     const failures: unknown[] = [];
     try {
-      for await (const item of items) {
+      for (const item of items) {
         await this.admit(lane, 1);
         if (failures.length > 0) {
           this.release();
@@ -141,8 +135,7 @@ export class RateLimiter {
 
   /** Returns a limiter that shares this one's rate but not its slots, so tasks here may wait for it. */
   nested(): RateLimiter {
-    const { perSecond, now, signal } = this;
-    const other = new RateLimiter({ perSecond, now, ...(signal && { signal }) });
+    const other = new RateLimiter({ perSecond: this.perSecond, signal: this.signal });
     other.reads = this.reads;
     other.bucket = this.bucket;
     return other;
@@ -174,15 +167,15 @@ export class RateLimiter {
   }
 
   private async execute<T>(task: () => Promise<T>, lane: Lane): Promise<T> {
-    const start = this.now();
+    const start = performance.now();
     try {
       const result = await task();
-      const end = this.now();
+      const end = performance.now();
       this.recordLatency(lane, end - start);
       if (lane !== 'write') this.reads.record(end - start, end);
       return result;
     } catch (error) {
-      if (isOverload(error)) {
+      if (ZkError.is(error, 'Throttled') || ZkError.is(error, 'OperationTimeout')) {
         this.limit = Math.max(MIN_LIMIT, this.limit / 2);
         this.reads.backOff();
       }
@@ -200,7 +193,8 @@ export class RateLimiter {
   private canStart(): boolean {
     if (this.running >= this.inFlightLimit) return false;
     if (this.perSecond === undefined) return true;
-    const [{ bucket }, now] = [this, this.now()];
+    const { bucket } = this;
+    const now = performance.now();
     bucket.budgetMs = Math.min(BURST_MS, bucket.budgetMs + now - bucket.filledAt);
     bucket.filledAt = now;
     if (bucket.budgetMs > 0) return true;
@@ -237,8 +231,4 @@ export class RateLimiter {
     this.timer = undefined;
     for (const resume of this.waiting.splice(0)) resume();
   }
-}
-
-function isOverload(error: unknown): boolean {
-  return ZkError.is(error, 'Throttled') || ZkError.is(error, 'OperationTimeout');
 }

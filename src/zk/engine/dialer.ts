@@ -26,6 +26,10 @@ const MAX_BACKOFF_FRACTION = 1 / 6;
 /** How long to cache the diagnosis of why a server closes connections. */
 const DIAGNOSIS_TTL_MS = 30_000;
 
+/** A client on a read-only server looks for a better one, with exponential backoff. */
+const FIRST_POLL_MS = 100;
+const MAX_POLL_MS = 10_000;
+
 /** Ends an attempt on a silent server, because another one has answered. It is not a failure. */
 export class Skipped extends Error {}
 
@@ -45,7 +49,7 @@ export class Dialer {
     private readonly settings: SessionSettings,
     private readonly stop: AbortSignal,
   ) {
-    this.hosts = new HostProvider(settings.hosts, Math.random, settings.otherServers);
+    this.hosts = new HostProvider(settings.hosts, settings.otherServers);
     if (settings.firstServer) this.hosts.prefer(settings.firstServer);
   }
 
@@ -125,15 +129,16 @@ export class Dialer {
   async leaveReadOnly(link: Link): Promise<void> {
     const cancellation = new AbortController();
     void link.ended.then(() => cancellation.abort());
-    const found = searchReadWrite(this.settings.hosts, this.dialOptions(cancellation.signal));
-    await found.then(
-      (host) => {
-        this.hosts.prefer(host);
-        this.failures = 0;
-        link.connection.close(new UserError(l10n.t('found a server that accepts writes')));
-      },
-      () => {},
-    );
+    const { signal } = cancellation;
+    for (let attempt = 0; !signal.aborted; attempt++) {
+      const wait = Math.min(FIRST_POLL_MS * 2 ** attempt, MAX_POLL_MS);
+      await sleep(wait, undefined, { signal }).catch(() => {});
+      const found = await findServer(this.settings.hosts, this.dialOptions(signal));
+      if (!found) continue;
+      this.hosts.prefer(found.server);
+      this.failures = 0;
+      return link.connection.close(new UserError(l10n.t('found a server that accepts writes')));
+    }
   }
 
   /** Unlike racing the handshakes, asking for the servers' roles opens no spare sessions. */
@@ -156,12 +161,7 @@ export class Dialer {
 
   private dialOptions(signal: AbortSignal): DialOptions {
     const { connectTimeoutMs, tls, addressMap } = this.settings;
-    return {
-      timeoutMs: connectTimeoutMs,
-      signal,
-      ...(tls && { tls }),
-      ...(addressMap && { addressMap }),
-    };
+    return { timeoutMs: connectTimeoutMs, signal, tls, addressMap };
   }
 }
 
@@ -194,25 +194,6 @@ export class DialBudget {
   }
 }
 
-const FIRST_WAIT_MS = 100;
-const MAXIMUM_WAIT_MS = 10_000;
-
-/**
- * Polls the hosts round-robin with exponential backoff until it finds a read-write server. Rejects
- * if the signal aborts.
- */
-async function searchReadWrite(
-  hosts: readonly HostPort[],
-  options: DialOptions,
-): Promise<HostPort> {
-  for (let attempt = 0; ; attempt++) {
-    const host = hosts[attempt % hosts.length];
-    const wait = Math.min(FIRST_WAIT_MS * 2 ** Math.min(attempt, 16), MAXIMUM_WAIT_MS);
-    await sleep(wait, undefined, { signal: options.signal });
-    if (host && (await findServer([host], options))) return host;
-  }
-}
-
 const PROBE_TIMEOUT_MS = 2_000;
 
 /**
@@ -231,7 +212,7 @@ async function diagnoseHangUp(
       () => 'answers',
       (error: unknown) => (error instanceof ServerCommandError ? error.code : 'Refused'),
     );
-  const answer = await probe(tls ? { tls } : {});
+  const answer = await probe({ tls });
   const plain = tls && answer === 'ConnectionFailed' ? await probe({}) : undefined;
   const toFailure = (kind: PlainFailureKind, why: string) => ({
     server: failure.server,

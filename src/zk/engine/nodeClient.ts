@@ -260,7 +260,6 @@ class NodeClient implements ZkClient {
 }
 
 /** Converts a public transaction step to the engine's form, filling in the defaults. */
-
 function toWriteStep(step: TransactionStep): WriteStep {
   if (step.type !== 'create') return step;
   const { type, path, data, mode = 'persistent', acl = OPEN_ACL, ttlMs } = step;

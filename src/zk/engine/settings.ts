@@ -1,35 +1,13 @@
 import * as l10n from '@vscode/l10n';
-import { silentLogger, type Logger } from '../../base/logger';
+import { silentLogger } from '../../base/logger';
 import { isProblems } from '../../domain/common/problem';
 import { DEFAULT_MAX_BUFFER } from '../../domain/znodes/maxBuffer';
-import type { ClientOptions, Credential, SaslOptions, TlsOptions } from '../api/clientOptions';
-import { parseConnectString, type HostPort } from '../api/connectString';
+import type { ClientOptions } from '../api/clientOptions';
+import { parseConnectString, type ConnectString } from '../api/connectString';
 import { ZkError } from '../api/errors';
 
-/** The resolved configuration of a session. See `withDefaults` for the default values. */
-export interface SessionSettings {
-  readonly hosts: readonly HostPort[];
-  /** `/a/b`, or the empty string. */
-  readonly chroot: string;
-  readonly sessionTimeoutMs: number;
-  /** The request timeout, including any time spent waiting for a connection. */
-  readonly requestTimeoutMs: number;
-  /** The timeout per address for connecting, TLS and the ZooKeeper handshake. */
-  readonly connectTimeoutMs: number;
-  readonly credentials: readonly Credential[];
-  readonly sasl: SaslOptions | undefined;
-  readonly tls: TlsOptions | undefined;
-  /** Whether to accept a read-only server that has no quorum. */
-  readonly allowReadOnly: boolean;
-  readonly addressMap: Readonly<Record<string, string>> | undefined;
-  /** The maximum request size in bytes. */
-  readonly maxBuffer: number;
-  /** See `ClientOptions` for these three. */
-  readonly firstServer: HostPort | undefined;
-  readonly otherServers: () => readonly HostPort[];
-  readonly outlastsOutages: boolean;
-  readonly logger: Logger;
-}
+/** The resolved configuration of a session. See `ClientOptions`. */
+export type SessionSettings = Readonly<ReturnType<typeof withDefaults>>;
 
 const MINIMUM_CONNECT_TIMEOUT_MS = 1_000;
 const MAXIMUM_CONNECT_TIMEOUT_MS = 10_000;
@@ -37,25 +15,21 @@ const MAXIMUM_TIMER_MS = 2 ** 31 - 1;
 
 /** Fills in defaults for omitted settings. Only `hosts` is required. */
 export function withDefaults(
-  given: Partial<SessionSettings> & Pick<SessionSettings, 'hosts'>,
-): SessionSettings {
+  given: Partial<ClientOptions & ConnectString> & Pick<ConnectString, 'hosts'>,
+) {
   const sessionTimeoutMs = given.sessionTimeoutMs ?? 30_000;
   // There should be time to try every server before the session expires.
   const turn = Math.floor(sessionTimeoutMs / given.hosts.length);
   const share = Math.max(turn, MINIMUM_CONNECT_TIMEOUT_MS);
   return {
-    hosts: given.hosts,
+    ...given,
     chroot: given.chroot ?? '',
     sessionTimeoutMs,
     requestTimeoutMs: given.requestTimeoutMs ?? 10_000,
     connectTimeoutMs: given.connectTimeoutMs ?? Math.min(share, MAXIMUM_CONNECT_TIMEOUT_MS),
     credentials: given.credentials ?? [],
-    sasl: given.sasl,
-    tls: given.tls,
     allowReadOnly: given.allowReadOnly ?? false,
-    addressMap: given.addressMap,
     maxBuffer: given.maxBuffer ?? DEFAULT_MAX_BUFFER,
-    firstServer: given.firstServer,
     otherServers: given.otherServers ?? (() => []),
     outlastsOutages: given.outlastsOutages ?? false,
     logger: given.logger ?? silentLogger,

@@ -22,14 +22,14 @@ export interface DialOptions {
   /** Applies separately to each address. */
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
-  readonly tls?: TlsOptions;
+  readonly tls?: TlsOptions | undefined;
   /**
    * Maps an advertised `host:port` to the address to dial instead, for servers behind containers or
    * tunnels.
    */
-  readonly addressMap?: Readonly<Record<string, string>>;
+  readonly addressMap?: Readonly<Record<string, string>> | undefined;
   /** Filters the resolved addresses of a host. By default, all addresses are allowed. */
-  readonly isAllowed?: (host: string, address: string) => boolean;
+  readonly isAllowed?: ((host: string, address: string) => boolean) | undefined;
 }
 
 /** None of the host's addresses passed `isAllowed`. */

@@ -17,10 +17,9 @@ export class HostProvider {
   /** @param others returns the servers to try after `hosts` in each round */
   constructor(
     hosts: readonly HostPort[],
-    random: () => number = Math.random,
     private readonly others: () => readonly HostPort[] = () => [],
   ) {
-    this.hosts = shuffled(hosts, random);
+    this.hosts = shuffled(hosts);
   }
 
   get size(): number {

@@ -91,12 +91,7 @@ export class JuteWriter {
    * path as a prefix.
    */
   pathPrefix(path: string): void {
-    const start = this.at;
-    this.reserve(4);
-    this.at += 4;
-    if (this.chroot !== '') this.raw(this.chroot);
-    this.raw(path);
-    this.view.setInt32(start, this.at - start - 4);
+    this.string(this.chroot + path);
   }
 
   /** Runs `write` without prepending the chroot to paths. */

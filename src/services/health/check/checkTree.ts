@@ -90,7 +90,7 @@ export async function checkTree(
   signal?: AbortSignal,
   onProgress: (znodes: number) => void = () => {},
 ): Promise<TreeCheckResult> {
-  const rateLimiter = options.rateLimiter ?? new RateLimiter({ ...(signal && { signal }) });
+  const rateLimiter = options.rateLimiter ?? new RateLimiter({ signal });
   const limits = { ...DEFAULT_BUDGET, ...budget };
   // Applications come first, while `now` is fresh. They read little, and have their own budget.
   const maxZnodes = budget?.maxZnodes ?? MAX_SEARCHED_ZNODES;

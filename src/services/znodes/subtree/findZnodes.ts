@@ -31,14 +31,15 @@ export interface ZnodeMatches {
   readonly value: DecodedValue | undefined;
 }
 
-export interface FindOptions extends Pick<ReadTreeOptions, 'rateLimiter' | 'onClosed'> {
+export interface FindOptions extends Pick<
+  ReadTreeOptions,
+  'rateLimiter' | 'onClosed' | 'onProgress'
+> {
   readonly rules: readonly DecodeRule[];
   /** Restricts the search. By default, both names and values are searched. */
   readonly in?: 'names' | 'values';
   /** Maximum number of matches per znode. */
   readonly max: number;
-  /** @param znodes the number of znodes searched since the last call */
-  readonly onProgress?: (znodes: number) => void;
 }
 
 /**
@@ -49,7 +50,7 @@ export async function* findZnodes(
   client: ZkReader,
   start: ZPath,
   query: SearchQuery,
-  { rateLimiter, rules, in: where, max, onProgress, onClosed }: FindOptions,
+  { rules, in: where, max, ...options }: FindOptions,
 ): AsyncGenerator<ZnodeMatches> {
   const pattern = compileSearch(query);
   const encoded = compileEncodedSearch(query);
@@ -71,15 +72,13 @@ export async function* findZnodes(
     return [{ znode, inName, inValue, isPercentEncoded: inValue.length > exact.length, value }];
   };
   const tree = readTreeInBatches(client, start, {
-    rateLimiter,
+    ...options,
     data: where !== 'names',
     ...(exclude !== '' && { isExcluded: (path) => matchesGlobList(path, exclude) }),
-    onClosed,
   });
   for await (const group of tree) {
     const search = (): ZnodeMatches[] => group.filter(isIncluded).flatMap(find);
     yield* query.isRegex ? withRegexTimeout(search) : search();
-    onProgress?.(group.length);
   }
 }
 

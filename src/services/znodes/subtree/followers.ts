@@ -43,11 +43,8 @@ export async function withFollowerReader<T>(
   });
   try {
     // If the follower is unreachable or at its connection limit, fall back to the leader.
-    const isConnected = await other.connect().then(
-      () => true,
-      () => false,
-    );
-    if (!isConnected) return await read(client);
+    await other.connect().catch(() => undefined);
+    if (other.state.kind !== 'connected') return await read(client);
     await other.sync(ROOT);
     return await read(other);
   } finally {

@@ -28,14 +28,9 @@ export interface LiveTreeOptions extends Pick<ReadTreeOptions, 'rateLimiter' | '
 export async function* liveTree(
   client: ZkReader,
   top: ZPath,
-  { rateLimiter, onClosed, onZnode }: LiveTreeOptions,
+  { onZnode, ...options }: LiveTreeOptions,
 ): AsyncGenerator<TreeZnode> {
-  for await (const found of readTree(client, top, {
-    rateLimiter,
-    onClosed,
-    data: true,
-    acl: true,
-  })) {
+  for await (const found of readTree(client, top, { ...options, data: true, acl: true })) {
     const { acl, stat: znodeStat } = found;
     const path = rebasePath(found.path, top, ROOT);
     // Without its ACL, a copy of the value could end up with wider access.

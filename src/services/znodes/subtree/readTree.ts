@@ -41,6 +41,8 @@ export interface ReadTreeOptions {
   ) => readonly string[];
   /** Called for each znode that has an `error`, even if the consumer ignores that field. */
   readonly onClosed?: ((path: ZPath, error: ZkError) => void) | undefined;
+  /** Called with the number of znodes in a batch, once the consumer has handled it. */
+  readonly onProgress?: ((znodes: number) => void) | undefined;
 }
 
 /**
@@ -82,9 +84,14 @@ export async function* readTreeInBatches(
 ): AsyncGenerator<FoundZnode[]> {
   const traversal = new TreeTraversal(client, start, options);
   try {
-    for (let batch; (batch = await traversal.next());) yield batch;
+    for (let batch; (batch = await traversal.next()).length > 0;) {
+      options.rateLimiter.signal?.throwIfAborted(); // don't drain the read-ahead buffer after an abort
+      for (const { path, error } of batch) if (error) options.onClosed?.(path, error);
+      yield batch;
+      options.onProgress?.(batch.length);
+    }
   } finally {
-    traversal.stop();
+    traversal.isStopped = true;
   }
 }
 
@@ -102,9 +109,7 @@ export async function* readTree(
   }
 }
 
-/**
- * A node in the traversal's linked list: a requested znode, or a run of siblings not yet requested.
- */
+/** A node in the traversal's linked list: a requested znode, or siblings not yet requested. */
 type Item = Visit | Siblings;
 
 class Visit {
@@ -169,11 +174,11 @@ class Siblings {
 }
 
 class TreeTraversal {
+  isStopped = false;
   private head: Item | undefined;
   private inFlight = 0;
   private ahead = 0;
   private bytesAhead = 0;
-  private isStopped = false;
   private hasBulkReads = true;
   private onRead: (() => void) | undefined;
   private readonly levels: MeanDataSize[] = [];
@@ -183,11 +188,11 @@ class TreeTraversal {
     private readonly start: ZPath,
     private readonly options: ReadTreeOptions,
   ) {
-    this.head = new Siblings(undefined, [start], 0, this.levelAt(0));
+    this.head = new Siblings(undefined, [start], 0, new MeanDataSize());
   }
 
-  /** Waits for the znode that is due next, and returns the batch that it starts, if there is one. */
-  async next(): Promise<FoundZnode[] | undefined> {
+  /** Waits for the znode that is due next, and returns the batch that it starts; empty at the end. */
+  async next(): Promise<FoundZnode[]> {
     const batch: FoundZnode[] = [];
     let bytes = 0;
     while (this.head && bytes < BYTES_PER_BATCH) {
@@ -206,15 +211,9 @@ class TreeTraversal {
         await new Promise<void>((resume) => (this.onRead = resume));
       }
     }
-    this.options.rateLimiter.signal?.throwIfAborted(); // don't drain the buffer after an abort
     this.bytesAhead -= bytes;
     this.fill();
-    for (const { path, error } of batch) if (error) this.options.onClosed?.(path, error);
-    return batch.length > 0 ? batch : undefined;
-  }
-
-  stop(): void {
-    this.isStopped = true;
+    return batch;
   }
 
   /** Sends requests up to the read-ahead limits. The znode that is due next is always requested. */
@@ -259,10 +258,6 @@ class TreeTraversal {
     return batch;
   }
 
-  private levelAt(depth: number): MeanDataSize {
-    return (this.levels[depth] ??= new MeanDataSize());
-  }
-
   private async read(batch: readonly Visit[]): Promise<void> {
     try {
       const isSmall = ({ siblings }: Visit): boolean => siblings.expectedBytes <= LARGE_BYTES;
@@ -294,12 +289,8 @@ class TreeTraversal {
         if (ZkError.is(acl.reason, 'NoNode')) return true;
         throw acl.reason;
       }
-      this.settle(visit, list?.type === 'children' ? list.names : [], {
-        stat: result.stat,
-        data: result.data,
-        acl: acl?.value,
-        error: undefined,
-      });
+      const found = { stat: result.stat, data: result.data, acl: acl?.value, error: undefined };
+      this.settle(visit, list?.type === 'children' ? list.names : [], found);
       return false;
     });
   }
@@ -323,11 +314,8 @@ class TreeTraversal {
     const steps = batch.map(({ path }) => ({ type, path }));
     try {
       const { rateLimiter } = this.options;
-      const results = await rateLimiter.run(
-        () => this.client.readMany(steps),
-        'batch',
-        steps.length,
-      );
+      const read = () => this.client.readMany(steps);
+      const results = await rateLimiter.run(read, 'batch', steps.length);
       const bytes = sumOf(results, (result) => (result.type === 'data' ? result.data.length : 0));
       rateLimiter.charge(bytes / BYTES_PER_STEP);
       return results;
@@ -340,28 +328,28 @@ class TreeTraversal {
 
   private async readSingly(visit: Visit): Promise<void> {
     try {
-      await this.readExisting(visit);
+      const { names, ...found } = await this.readZnode(visit.path);
+      const acl = this.options.acl ? await this.readAcl(visit.path) : undefined;
+      this.settle(visit, names, { ...found, acl });
     } catch (error) {
       if (!ZkError.is(error, 'NoNode') || visit.path === this.start) throw error;
-      skipDeleted(visit);
+      visit.siblings.recordSize(0);
+      visit.outcome = 'deleted';
     }
   }
 
   /** @throws {ZkError} `NoNode` if the znode is deleted before its last read */
-  private async readExisting(visit: Visit): Promise<void> {
+  private async readZnode(path: ZPath) {
     const { client, options } = this;
-    const { path } = visit;
     try {
       const { names, stat } = await client.getChildren(path);
       const data = options.data ? (await client.getData(path)).data : undefined;
-      const acl = options.acl ? await this.readAcl(path) : undefined;
-      this.settle(visit, names, { stat, data, acl, error: undefined });
+      return { names, stat, data, error: undefined };
     } catch (error) {
       if (!ZkError.is(error, 'NoAuth')) throw error;
       const presence = await readPresence(client, path);
-      if (!presence) return skipDeleted(visit);
-      const acl = options.acl ? await this.readAcl(path) : undefined;
-      this.settle(visit, [], { stat: statOf(presence), data: undefined, acl, error });
+      if (!presence) throw new ZkError('NoNode', `read ${path}`, path);
+      return { names: [], stat: statOf(presence), data: undefined, error };
     }
   }
 
@@ -378,7 +366,7 @@ class TreeTraversal {
       ? selected.filter((name) => !isExcluded(childPath(path, name)))
       : selected;
     if (wanted.length > 0) {
-      const level = this.levelAt(depth + 1);
+      const level = (this.levels[depth] ??= new MeanDataSize());
       const below = new Siblings(path, sortNames(wanted), depth + 1, level);
       below.next = visit.next;
       visit.next = below;
@@ -397,9 +385,4 @@ class TreeTraversal {
       throw error;
     }
   }
-}
-
-function skipDeleted(visit: Visit): void {
-  visit.siblings.recordSize(0);
-  visit.outcome = 'deleted';
 }

@@ -4,7 +4,7 @@ import { RateLimiter, type Lane, type RateLimit } from '../../../../src/zk/api/r
 
 /** Keeps eight batches of 100 operations pending, as a traversal does, on fake timers. */
 function startLoad(perSecond: RateLimit, latencyMs: () => number, lane: Lane = 'batch') {
-  const rateLimiter = new RateLimiter({ perSecond, now: () => Date.now() });
+  const rateLimiter = new RateLimiter({ perSecond });
   let operations = 0;
   const request = () => new Promise((reply) => setTimeout(reply, latencyMs()));
   const work = async (): Promise<never> => {
@@ -68,7 +68,7 @@ describe('the adaptive read rate', () => {
   });
 
   it('halves when the server throttles a request', async () => {
-    const rateLimiter = new RateLimiter({ perSecond: 'adaptive', now: () => Date.now() });
+    const rateLimiter = new RateLimiter({ perSecond: 'adaptive' });
     const throttle = () => Promise.reject(new ZkError('Throttled', 'throttled'));
     await expect(rateLimiter.run(throttle, 'read')).rejects.toThrow('throttled');
     const start = Date.now();

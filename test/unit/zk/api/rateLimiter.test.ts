@@ -28,10 +28,8 @@ describe('RateLimiter', () => {
   beforeEach(() => void vi.useFakeTimers());
   afterEach(() => void vi.useRealTimers());
 
-  const now = (): number => Date.now();
-
   it('starts with 8 requests in flight', async () => {
-    const rateLimiter = new RateLimiter({ perSecond: undefined, now });
+    const rateLimiter = new RateLimiter({ perSecond: undefined });
     const server = new SlowServer(() => 1_000_000);
     void rateLimiter.forEach(times(100), server.ask, 'list');
     await vi.advanceTimersByTimeAsync(1_000);
@@ -39,7 +37,7 @@ describe('RateLimiter', () => {
   });
 
   it('raises concurrency while latency stays flat', async () => {
-    const rateLimiter = new RateLimiter({ perSecond: undefined, now });
+    const rateLimiter = new RateLimiter({ perSecond: undefined });
     const server = new SlowServer(() => 5);
     const all = rateLimiter.forEach(times(2_000), server.ask, 'list');
     await vi.advanceTimersByTimeAsync(10_000);
@@ -49,7 +47,7 @@ describe('RateLimiter', () => {
   });
 
   it("stays near the server's capacity when more concurrency only adds latency", async () => {
-    const rateLimiter = new RateLimiter({ perSecond: undefined, now });
+    const rateLimiter = new RateLimiter({ perSecond: undefined });
     const server = new SlowServer((inFlight) => 20 * Math.max(1, inFlight / 16));
     const all = rateLimiter.forEach(times(2_000), server.ask, 'list');
     await vi.advanceTimersByTimeAsync(60_000);
@@ -59,7 +57,7 @@ describe('RateLimiter', () => {
   });
 
   it('halves concurrency when throttled, but never goes below 2', async () => {
-    const rateLimiter = new RateLimiter({ perSecond: undefined, now });
+    const rateLimiter = new RateLimiter({ perSecond: undefined });
     const refuse = (): Promise<void> => Promise.reject(new ZkError('Throttled', 'too much'));
     for (const expected of [4, 2, 2]) {
       await expect(rateLimiter.run(refuse, 'write')).rejects.toMatchObject({ code: 'Throttled' });
@@ -68,7 +66,7 @@ describe('RateLimiter', () => {
   });
 
   it('enforces the rate limit, counting each operation in a transaction', async () => {
-    const rateLimiter = new RateLimiter({ perSecond: 1_000, now });
+    const rateLimiter = new RateLimiter({ perSecond: 1_000 });
     const server = new SlowServer(() => 1);
     const all = Promise.all(times(50).map(() => rateLimiter.run(server.ask, 'write', 200)));
     await vi.advanceTimersByTimeAsync(5_000);
@@ -79,7 +77,7 @@ describe('RateLimiter', () => {
   });
 
   it('charges the tasks of a nested limiter to the same rate, without waiting for a slot', async () => {
-    const rateLimiter = new RateLimiter({ perSecond: 100, now });
+    const rateLimiter = new RateLimiter({ perSecond: 100 });
     const nested = rateLimiter.nested();
     const server = new SlowServer(() => 200);
     void rateLimiter.forEach(times(10_000), () => nested.run(server.ask, 'read', 9), 'write');
@@ -89,7 +87,7 @@ describe('RateLimiter', () => {
   });
 
   it('defaults to 1,000 operations per second', async () => {
-    const rateLimiter = new RateLimiter({ now });
+    const rateLimiter = new RateLimiter();
     const server = new SlowServer(() => 1);
     void rateLimiter.forEach(times(100_000), server.ask, 'list');
     await vi.advanceTimersByTimeAsync(3_000);
@@ -98,7 +96,7 @@ describe('RateLimiter', () => {
   });
 
   it('consumes items only as fast as tasks can start', async () => {
-    const rateLimiter = new RateLimiter({ perSecond: undefined, now });
+    const rateLimiter = new RateLimiter({ perSecond: undefined });
     let taken = 0;
     function* endless(): Generator<number> {
       for (;;) yield taken++;
@@ -110,7 +108,7 @@ describe('RateLimiter', () => {
 
   it('starts no tasks after an abort, and rejects once running tasks finish', async () => {
     const abort = new AbortController();
-    const rateLimiter = new RateLimiter({ perSecond: undefined, now, signal: abort.signal });
+    const rateLimiter = new RateLimiter({ perSecond: undefined, signal: abort.signal });
     const server = new SlowServer(() => 100);
     const all = rateLimiter.forEach(times(1_000), server.ask, 'list');
     const outcome = all.then(
@@ -130,7 +128,7 @@ describe('RateLimiter', () => {
   });
 
   it('starts no tasks after a failure, and rejects with the error once running tasks finish', async () => {
-    const rateLimiter = new RateLimiter({ perSecond: undefined, now });
+    const rateLimiter = new RateLimiter({ perSecond: undefined });
     const server = new SlowServer(() => 100);
     const task = async (item: number): Promise<void> => {
       await server.ask();
@@ -144,7 +142,7 @@ describe('RateLimiter', () => {
   });
 
   it('returns results in item order, regardless of completion order', async () => {
-    const rateLimiter = new RateLimiter({ perSecond: undefined, now });
+    const rateLimiter = new RateLimiter({ perSecond: undefined });
     const task = async (item: number): Promise<number> => {
       await new Promise((done) => setTimeout(done, 100 - 10 * item));
       return 2 * item;
