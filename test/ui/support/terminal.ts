@@ -24,7 +24,8 @@ export class IntegratedTerminal {
   /** Types a line. The terminal buffers it until the shell is ready. */
   async enter(line: string): Promise<void> {
     const input = this.workbench.page.locator('.terminal-wrapper.active .xterm-helper-textarea');
-    await input.focus();
+    // xterm.js ignores inserted text until a key is released, and it misses the release of Ctrl+P.
+    await input.press('Shift');
     await this.workbench.page.keyboard.insertText(line);
     await input.press('Enter');
   }
