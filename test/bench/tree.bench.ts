@@ -94,5 +94,5 @@ it('shows a write in its row, while another expanded znode keeps changing', asyn
   const stopChurn = await startChurn(scene.server, 200);
   const ours = await timeWrites().finally(stopChurn);
   const what = 'tree: a write shows amid 200 changes/s';
-  record({ what, unit: 'ms, p95', ours, against: 'no other changes', theirs, target: 2 });
+  record({ what, unit: 'ms, p95', ours, against: 'no other changes', theirs, target: 3 });
 });

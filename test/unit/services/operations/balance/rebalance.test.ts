@@ -6,6 +6,7 @@ import {
   rebalance,
   type RebalanceOptions,
 } from '../../../../../src/services/operations/balance/rebalance';
+import { effort } from '../../../../tools/long';
 import { answered, electing, unreachable } from '../../../domain/health/monitoring/samples';
 import { SimulatedEnsemble } from './simulatedEnsemble';
 
@@ -92,7 +93,7 @@ describe('rebalance', () => {
   });
 
   it('moves one client at a time until each empty server has one', async () => {
-    for (let seed = 1; seed <= 100; seed++) {
+    for (let seed = 1; seed <= effort(10, 100); seed++) {
       const ensemble = new SimulatedEnsemble([0, 90, 0, 120, 90], seed);
       const reached = new Set<number>();
       ensemble.afterBatch = (batch) => {
