@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { RuleResult } from '../findings/rule';
+import { type RuleResult, runRules } from '../findings/rule';
 import { displayName } from '../znodes/displayName';
 import { baseName, type ZPath } from '../znodes/path';
 import type { ProtobufFields } from '../znodes/values/protobuf';
@@ -7,7 +7,7 @@ import type { Application, Root } from './application';
 import { type ApplicationTree, below, malformed } from './common/applicationTree';
 import type { Risk } from './common/hazard';
 import { type InternalState, useOwnTools, guardStates } from './common/internalState';
-import { forEach, reportStopped, diagnoseWith } from './common/sharedRules';
+import { forEach, reportStopped } from './common/sharedRules';
 
 const FAILOVER: Risk = {
   severity: 'warning',
@@ -85,7 +85,12 @@ export const hadoop: Application = {
       ? { facts: [l10n.t('Hadoop election')] }
       : { facts: [l10n.t('Hadoop election'), l10n.t('no active node')], status: 'problem' };
   },
-  diagnose: diagnoseWith('hadoop', readElection, { 'no-active-node': forEach(noActiveNode) }),
+  diagnose: async (roots, tree) =>
+    runRules(
+      'hadoop',
+      { 'no-active-node': forEach(noActiveNode) },
+      await tree.readEach(roots, (root) => readElection(root, tree)),
+    ),
   findProtobuf(path, bytes) {
     if (![LOCK, BREADCRUMB].includes(baseName(path))) return undefined;
     // The parent's name is configurable. YARN's message ends after two short strings.

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { formatCount } from '../common/numbers';
 import { invalid, type Result } from '../common/problem';
 import { decodeLeniently } from '../common/textCoding';
-import type { RuleFinding, RuleResult } from '../findings/rule';
+import { type RuleFinding, type RuleResult, runRules } from '../findings/rule';
 import { toAddress } from '../znodes/connection/address';
 import { baseName, type ZPath } from '../znodes/path';
 import type { ProtobufFields } from '../znodes/values/protobuf';
@@ -17,7 +17,7 @@ import {
 } from './common/internalState';
 import type { ChildInput, MemberDraft, MemberFormat, MembershipInput } from './common/memberFormat';
 import type { PlannedTree, RootedWrite } from './common/plannedTree';
-import { forEach, reportStopped, diagnoseWith } from './common/sharedRules';
+import { forEach, reportStopped } from './common/sharedRules';
 import { facts } from './common/text';
 
 /** Until HBase 3, only ZooKeeper knows which WALs are unshipped (`ReplicationLogCleaner`). */
@@ -180,10 +180,12 @@ export const hbase: Application = {
       status: hasMaster && regionServers > 0 ? undefined : 'problem',
     };
   },
-  diagnose: diagnoseWith('hbase', readCluster, {
-    'no-master': forEach(noMaster),
-    'regions-offline': forEach(regionsOffline),
-  }),
+  diagnose: async (roots, tree) =>
+    runRules(
+      'hbase',
+      { 'no-master': forEach(noMaster), 'regions-offline': forEach(regionsOffline) },
+      await tree.readEach(roots, (root) => readCluster(root, tree)),
+    ),
   findProtobuf: findHBaseMessage,
   guard: guardStates(STATE),
   memberFormats: [REGION_SERVER_FORMAT],

@@ -1,17 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import type { Severity, Report } from '../../findings/finding';
-import {
-  type RuleFinding,
-  type RuleOutcome,
-  type Rules,
-  type Rule,
-  runRules,
-  type RuleStep,
-} from '../../findings/rule';
+import type { Severity } from '../../findings/finding';
+import type { RuleFinding, RuleOutcome, Rule, RuleStep } from '../../findings/rule';
 import { displayName } from '../../znodes/displayName';
 import type { ZPath } from '../../znodes/path';
-import type { Root } from '../application';
-import type { ApplicationTree } from './applicationTree';
 import { formatDuration, listNames, nameFirst } from './text';
 
 /** Our choice: how long a state that should be brief may last. */
@@ -90,13 +81,3 @@ export const forEach =
   <T>(rule: Rule<T>): Rule<readonly T[]> =>
   (clusters) =>
     clusters.flatMap((cluster) => rule(cluster));
-
-/** Returns an application's `diagnose`, which reads each root and runs the rules on them all. */
-export const diagnoseWith =
-  <T>(
-    system: string,
-    read: (root: Root, tree: ApplicationTree) => Promise<T | undefined>,
-    rules: Rules<readonly T[]>,
-  ) =>
-  async (roots: readonly Root[], tree: ApplicationTree): Promise<Report> =>
-    runRules(system, rules, await tree.readEach(roots, (root) => read(root, tree)));

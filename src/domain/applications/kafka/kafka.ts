@@ -2,12 +2,13 @@ import * as l10n from '@vscode/l10n';
 import type { JsonObject } from '../../../base/json';
 import { formatCount } from '../../common/numbers';
 import { type Result, isProblems, invalid } from '../../common/problem';
+import { runRules } from '../../findings/rule';
 import { toAddress, parseAddress } from '../../znodes/connection/address';
 import type { Application, Description, Row } from '../application';
 import type { ApplicationTree } from '../common/applicationTree';
 import { field, readObject, textField } from '../common/json';
 import type { ChildInput, MemberDraft, MemberFormat } from '../common/memberFormat';
-import { forEach, diagnoseWith } from '../common/sharedRules';
+import { forEach } from '../common/sharedRules';
 import { guardKafka } from './guard';
 import {
   INTERNAL_TOPICS,
@@ -86,7 +87,12 @@ export const kafka: Application = {
       ? (name) => OWNED.has(name)
       : undefined,
   describe: describeKafka,
-  diagnose: diagnoseWith('kafka', ({ path }, tree) => readKafkaCluster(path, tree), RULES),
+  diagnose: async (roots, tree) =>
+    runRules(
+      'kafka',
+      RULES,
+      await tree.readEach(roots, ({ path }) => readKafkaCluster(path, tree)),
+    ),
   guard: guardKafka,
   memberFormats: [BROKER_FORMAT, TOPIC_FORMAT],
 };

@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { bytes } from '../../common/numbers';
+import { runRules } from '../../findings/rule';
 import { displayName } from '../../znodes/displayName';
 import type { Application, Description, Row } from '../application';
 import type { ApplicationTree } from '../common/applicationTree';
-import { forEach, diagnoseWith } from '../common/sharedRules';
+import { forEach } from '../common/sharedRules';
 import { facts } from '../common/text';
 import { guardPatroni } from './guard';
 import { isLagging, readMember, readPatroniCluster } from './read';
@@ -38,7 +39,8 @@ export const patroni: Application = {
     return isCluster ? (name) => OWNED.includes(name) : undefined;
   },
   describe: describePatroni,
-  diagnose: diagnoseWith('patroni', observePatroni, RULES),
+  diagnose: async (roots, tree) =>
+    runRules('patroni', RULES, await tree.readEach(roots, (root) => observePatroni(root, tree))),
   errors: [
     { pattern: /PAUSE: |Maintenance mode: on/, rules: ['paused'] },
     {

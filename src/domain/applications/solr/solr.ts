@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { type Result, isProblems, invalid } from '../../common/problem';
-import type { Rules } from '../../findings/rule';
+import { type Rules, runRules } from '../../findings/rule';
 import type { Application, ErrorPattern } from '../application';
 import type { ChildInput, MemberDraft, MemberFormat } from '../common/memberFormat';
-import { forEach, diagnoseWith } from '../common/sharedRules';
+import { forEach } from '../common/sharedRules';
 import {
   aliasBroken,
   configSetMissing,
@@ -121,7 +121,8 @@ export const solr: Application = {
       ? (name) => ROOT_CHILDREN.includes(name)
       : undefined,
   describe: describeSolr,
-  diagnose: diagnoseWith('solr', readSolrCluster, RULES),
+  diagnose: async (roots, tree) =>
+    runRules('solr', RULES, await tree.readEach(roots, (root) => readSolrCluster(root, tree))),
   errors: SOLR_ERRORS,
   guard: guardSolr,
   memberFormats: SOLR_FORMATS,
