@@ -19,7 +19,8 @@ export interface PlanResult {
   readonly name: string;
   readonly value: number;
   readonly unit: Unit;
-  readonly model: ModelId;
+  /** A `ModelId`. The public JSON promises no particular values. */
+  readonly model: string;
   readonly accuracy: Accuracy;
   readonly label: string;
   /** The heading that the result is listed under. */
@@ -48,7 +49,7 @@ export class PlanReportBuilder {
     name: string,
     value: number,
     unit: Unit,
-    why: Pick<PlanResult, 'label' | 'because'> & Partial<Pick<PlanResult, 'model' | 'accuracy'>>,
+    why: Pick<PlanResult, 'label' | 'because'> & { model?: ModelId; accuracy?: Accuracy },
   ): this {
     this.results.push({ name, value, unit, ...this.defaults, accuracy: EXACT, ...why });
     return this;
