@@ -75,6 +75,7 @@ export function compileEncodedSearch(query: SearchQuery): RegExp | undefined {
 
 /** Returns the first `max` matches in a text. */
 export function findInText(text: string, pattern: RegExp, max: number): TextMatch[] {
+  if (text.search(pattern) < 0) return []; // far cheaper than `matchAll`, which copies the pattern
   const matches: TextMatch[] = [];
   const at = new LineCursor(text);
   for (const captures of text.matchAll(pattern)) {
