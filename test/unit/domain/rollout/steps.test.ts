@@ -73,6 +73,10 @@ describe('the steps of a rollout', () => {
     expect(stepsOf(parseState(state), goalOf(goal))).toBe(expected);
   });
 
+  it('expect a new server to get the committed list when it joins by reconfig', () => {
+    expect(stepsOf(stateOf('-v', 2), goalOf('vv', 'reconfig'))).toBe('start 1, reconfig 1');
+  });
+
   it('are named for the user', () => {
     const steps = listSteps(stateOf('vvvv', 1), goalOf('vvo-', 'reconfig'));
     expect(steps.map((step) => describeStep(step))).toEqual([
