@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { Ajv } from 'ajv';
 import { format } from 'oxfmt';
 import { describe, expect, it } from 'vitest';
-import { planSchema } from '../../src/domain/capacity/plan/planSchema';
-import { type Schema, toJsonSchema } from '../../src/domain/common/fields/jsonSchema';
 import { RING_FIELD } from '../../src/domain/rings/ringFields';
 import { connectionField } from '../../src/domain/znodes/connection/connectionEntry';
 import { RULE_FIELD } from '../../src/domain/znodes/values/rules';
 import { usablePresets } from '../../src/ui/rings/presetChoice';
+import { type Schema, toJsonSchema } from '../tools/schemas/jsonSchema';
+import { planSchema } from '../tools/schemas/planSchema';
 
 /** The command that regenerates these files. */
 const HINT = 'npm run schema';

@@ -1,6 +1,6 @@
-import { type Schema, toJsonSchema } from '../../common/fields/jsonSchema';
-import { PLAN_FIELD } from '../inputs/inputFields';
-import { DOCUMENT_VERSION, MEASURED_FIELD } from './document';
+import { PLAN_FIELD } from '../../../src/domain/capacity/inputs/inputFields';
+import { DOCUMENT_VERSION, MEASURED_FIELD } from '../../../src/domain/capacity/plan/document';
+import { type Schema, toJsonSchema } from './jsonSchema';
 
 /** A minimal example plan for editors to show. */
 const EXAMPLE = {

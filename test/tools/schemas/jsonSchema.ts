@@ -1,4 +1,9 @@
-import { ABOVE_ZERO, type Field, type Fields, isRequired } from './fields';
+import {
+  ABOVE_ZERO,
+  type Field,
+  type Fields,
+  isRequired,
+} from '../../../src/domain/common/fields/fields';
 
 export type Schema = Readonly<Record<string, unknown>>;
 
