@@ -53,6 +53,7 @@ const WORDS: Readonly<Record<string, (host: ServerState, argument: string) => st
     `Environment:\nzookeeper.version=${formatVersion(host)}\nhost.name=localhost\n${host.id === 0 ? '' : 'os.memory.max=1000MB\n'}`,
   cons: (host) => `${formatClients(host, formatFullStats)}\n`,
   wchs: watchers,
+  wchc: formatWchc,
   dump: formatDump,
   // Only the sandbox has this word. It stands in for `ss -K`, and takes a session ID.
   drop: (host, session) => {
@@ -68,7 +69,7 @@ const WORDS: Readonly<Record<string, (host: ServerState, argument: string) => st
   },
 };
 /** Four-letter words that real servers support but the sandbox does not. */
-const UNSUPPORTED_WORDS = ['crst', 'dirs', 'gtmk', 'hash', 'srst', 'stmk', 'wchc', 'wchp'];
+const UNSUPPORTED_WORDS = ['crst', 'dirs', 'gtmk', 'hash', 'srst', 'stmk', 'wchp'];
 
 export function looksLikeFourLetterWord(text: string): boolean {
   return Object.hasOwn(WORDS, text) || UNSUPPORTED_WORDS.includes(text);
@@ -187,6 +188,14 @@ function formatDump({ db: { tree, sessions } }: ServerState): string {
 function watchers({ db: { watches } }: ServerState): string {
   const { watchers, paths, count } = watches.data;
   return `${watchers} connections watching ${paths} paths\nTotal watches:${count}\n`;
+}
+
+function formatWchc(host: ServerState): string {
+  const sessions = openConnections(host).flatMap((connection) => {
+    const paths = host.db.watches.data.pathsOf(connection).map((path) => `\t${path}\n`);
+    return paths.length > 0 ? [`${formatSessionId(connection.sessionId)}\n`, ...paths] : [];
+  });
+  return `${sessions.join('')}\n`;
 }
 
 function formatMntr(host: ServerState): string {

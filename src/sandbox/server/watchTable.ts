@@ -32,6 +32,10 @@ export class WatchTable {
     return this.byWatcher.get(watcher as Watcher)?.size ?? 0;
   }
 
+  pathsOf(watcher: object): string[] {
+    return [...(this.byWatcher.get(watcher as Watcher) ?? [])];
+  }
+
   get watchers(): number {
     return this.byWatcher.size;
   }

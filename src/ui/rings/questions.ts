@@ -69,7 +69,9 @@ export class RingQuestions {
     const { ui, texts } = this.context;
     const title = l10n.t('Keys of the Ring');
     if (from === 'znode') return this.chooseZnode(title);
-    if (from === 'editor') return this.listed(await this.chooseText(title));
+    // With no text open, a file is the nearest thing.
+    if (from === 'editor' && texts.open().length > 0)
+      return this.listed(await this.chooseText(title));
     const file = await ui.pickFile({ title, action: l10n.t('Use Keys') });
     if (file === undefined) return undefined;
     const name = texts.nameOf(file);
@@ -167,8 +169,7 @@ export class RingQuestions {
     const { ui, texts } = this.context;
     const open = texts.open();
     const [only] = open;
-    if (!only) throw new UserError(l10n.t('Open a text file with one key per line first.'));
-    if (open.length === 1) return only.read();
+    if (only && open.length === 1) return only.read();
     const chosen = await ui.pick({
       title,
       placeholder: l10n.t('Choose the document with the keys'),

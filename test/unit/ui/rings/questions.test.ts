@@ -104,7 +104,7 @@ describe('choosing keys', () => {
 
   it('reads an open document, and prompts if there are several', async () => {
     const text = (label: string) => ({ label, read: () => Promise.resolve(`${label}\n`) });
-    await expect(questions([]).ask.chooseKeys('editor')).rejects.toThrow(/Open a text/);
+    expect(await questions([{ file: undefined }]).ask.chooseKeys('editor')).toBeUndefined();
     const single = questions([], () => [text('a')]);
     expect(await single.ask.chooseKeys('editor')).toEqual({ list: ['a'] });
     const two = questions([{ pick: 'b' }], () => [text('a'), text('b')]);
