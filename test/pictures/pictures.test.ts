@@ -160,12 +160,9 @@ describe('the live sample', () => {
     const page = workbench.webview();
     await workbench.contextMenu(workbench.row('Sample'), 'Server', 'Rolling Restart…');
     await (await Dialog.find(workbench.page)).press('Restart');
-    await page.getByText('stays up').waitFor();
-    // This step lasts about a second, which a locator's growing intervals could miss.
+    // The pause after the first server lasts seconds, which a locator's intervals could miss.
     const progress = () => page.locator('.rollout').innerText();
-    await expect
-      .poll(progress, { interval: 20 })
-      .toMatch(/Done[^]*In progress(?!\s+in sync)[^]*2 of 3/);
+    await expect.poll(progress, { interval: 20 }).toMatch(/stays up[^]*Done[^]*3 of 3/);
     await capture(workbench, 'restart');
   });
 });

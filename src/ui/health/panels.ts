@@ -136,7 +136,16 @@ export class HealthPanels {
     };
     const followIfOwn = (id: string): void => (id === connectionId ? follow() : undefined);
     host.own(sessions.onDidChange(followIfOwn));
-    host.own(rollouts.onDidChange(followIfOwn));
+    let rows: string | undefined;
+    host.own(
+      rollouts.onDidChange((id) => {
+        followIfOwn(id);
+        // A rollout observes the servers itself. The tiles below its rows must not lag behind.
+        const before = rows;
+        rows = JSON.stringify(rollouts.get(connectionId)?.view.rows);
+        if (rows !== before) void this.getSampler(connectionId)?.wake();
+      }),
+    );
     host.own(connections.onDidChange(follow));
     host.own(vscode.window.onDidChangeWindowState(() => controller.resume()));
     host.own(findings.onDidChange((change) => followIfOwn(change.connectionId)));

@@ -45,7 +45,7 @@ export const rollout = (scene: () => Pick<Scene, 'workbench'>) =>
 
     it('restarts the sandbox, the leader last, and offers to rebalance', async () => {
       await workbench.run('ZooKeeper: Start Sandbox');
-      await workbench.statusItem('Sandbox: connected').waitFor();
+      await workbench.row('inventory-1').waitFor();
       await workbench.contextMenu(workbench.row('Sandbox'), 'Server', 'Rolling Restart…');
       await confirm(/3\. Restart server 3 · 127\.0\.0\.1 · leader/, 'Restart');
       await heading('Sandbox: the restart is complete');

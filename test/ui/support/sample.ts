@@ -29,8 +29,9 @@ export async function openSample(options: OpenOptions & { churn: boolean }): Pro
       workspace: await copyWorkspace(folder),
       settings: { ...userSettings(sandbox), ...options.settings },
     });
-    await workbench.sideBar.root.getByText('inventory-1').first().waitFor({ timeout: 60_000 });
-    await workbench.page.locator('.tab', { hasText: 'README.md' }).waitFor();
+    const selected = workbench.sideBar.root.locator('.selected', { hasText: 'inventory-1' });
+    await selected.waitFor({ timeout: 60_000 });
+    await workbench.webview().getByRole('heading', { name: 'Demo workspace' }).waitFor();
     return { workbench, connectString: sandbox.connectString, close };
   } catch (error) {
     await workbench?.screenshot('failed-sample');
