@@ -13,7 +13,7 @@ import {
   type ServerState,
 } from './fourLetterWords';
 import { findHandler, type Client } from './requests';
-import { simulateLatency } from './simulatedConnection';
+import { simulateLatency } from './serverStats';
 
 /** Maximum request size in bytes (`jute.maxbuffer`). */
 const REQUEST_LIMIT = 1_048_575;

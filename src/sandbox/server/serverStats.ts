@@ -1,3 +1,14 @@
+/** Plausible latencies in ms, since in-process requests take microseconds. */
+const LATENCY_MS = { read: 0.4, write: 2.1 };
+/** Polling and latency rise and fall by this share in each period, so that charts look alive. */
+export const WAVE = { share: 0.15, seconds: 90 };
+
+/** Returns a simulated server's latency in ms at a time in milliseconds since the epoch. */
+export function simulateLatency(isWrite: boolean, now: number): number {
+  const wave = WAVE.share * Math.cos((2 * Math.PI * now) / 1000 / WAVE.seconds);
+  return LATENCY_MS[isWrite ? 'write' : 'read'] * (1 + wave);
+}
+
 /** The count, sum and range of a metric's values. */
 export class Summary {
   count = 0;

@@ -1,5 +1,6 @@
 import type { ReportedConnection } from './fourLetterWords';
 import type { SandboxServer } from './server';
+import { simulateLatency, WAVE } from './serverStats';
 
 /** Where a simulated client runs, and what it does unasked. */
 export interface SimulatedProfile {
@@ -9,18 +10,7 @@ export interface SimulatedProfile {
   readonly polling?: { readonly path: string; readonly perSecond: number };
 }
 
-/** Plausible latencies in ms, since in-process requests take microseconds. */
-const LATENCY_MS = { read: 0.4, write: 2.1 };
-/** Polling and latency rise and fall by this share in each period, so that charts look alive. */
-const WAVE = { share: 0.15, seconds: 90 };
-
 let lastPort = 0;
-
-/** Returns a simulated server's latency in ms at a time in milliseconds since the epoch. */
-export function simulateLatency(isWrite: boolean, now: number): number {
-  const wave = WAVE.share * Math.cos((2 * Math.PI * now) / 1000 / WAVE.seconds);
-  return LATENCY_MS[isWrite ? 'write' : 'read'] * (1 + wave);
-}
 
 /** Makes an in-process session look like a client connection to one of the servers. */
 export class SimulatedConnection implements ReportedConnection {
