@@ -14,8 +14,12 @@ import { program, zkw } from '../zkwProcess';
 
 vi.setConfig({ testTimeout: 400_000 });
 
-async function setUp(size: number, restart = (server: ZkServer) => server.restart('listening')) {
-  const extraConfig = { syncLimit: 40, reconfigEnabled: false };
+async function setUp(
+  size: number,
+  restart = (server: ZkServer) => server.restart('listening'),
+  syncLimit = 40,
+) {
+  const extraConfig = { syncLimit, reconfigEnabled: false };
   const ensemble = await startEnsemble(size, { extraConfig });
   onTestFinished(() => ensemble.stop());
   const { servers, connectString } = ensemble;
@@ -134,6 +138,19 @@ test('refuses while another voter is down or frozen', async () => {
   const { code, stdout } = await zkw(args);
   expect([code, acted()]).toEqual([1, []]);
   expect(stdout).toContain(`Server ${second.id} is not serving.`);
+});
+
+test('does not take a server that rejoins after a freeze for a restarted one', async () => {
+  const freeze = async (server: ZkServer) => {
+    server.freeze();
+    // The fault itself: long enough for the leader to drop the server, and for two queries to time out.
+    await sleep(12_000);
+    server.resume();
+  };
+  const { args, first } = await setUp(3, freeze, 10);
+  const { code, stdout } = await zkw([...args, '--step-timeout', '25s', `${first.id}`]);
+  expect(stdout).toContain(`The command succeeded, but server ${first.id} did not restart`);
+  expect(code).toBe(1);
 });
 
 test('keeps a release that crashes after a while from reaching a second server', async () => {

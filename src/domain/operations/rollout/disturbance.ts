@@ -53,6 +53,9 @@ export function findDisturbance(
   const left = failed.find(
     ({ id, status }) => id !== step?.id && id !== ledBy && status === 'outside',
   );
+  // Followers leave because their leader is silent, so the leader is the one to look at.
+  const silentLeader = failed.find(({ id, status }) => id === ledBy && status === 'unknown');
+  if (left && silentLeader) return l10n.t('Server {0} stopped responding.', silentLeader.label);
   if (left) return l10n.t('Server {0} left the quorum unexpectedly.', left.label);
   // A supervisor can bring a server back between two samples, or while a tunnel hides it.
   const restarted = state.find(({ id }) => {

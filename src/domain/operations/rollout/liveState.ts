@@ -27,6 +27,8 @@ export interface PendingAction {
   isCarriedOut?: boolean;
   /** Whether the server has been seen not to run since. */
   wasDown?: boolean;
+  /** Whether it has been silent without refusing connections, as a frozen process is. */
+  wasPaused?: boolean;
   /** Whether its command ended before the server stopped, which leaves no process to wait for. */
   isInDoubt?: boolean;
 }
@@ -99,10 +101,24 @@ export function readStatus(
   return selfReportOf(server)?.hasCommitted && isCurrent && isCounted ? 'synced' : 'lagging';
 }
 
+/** Returns what the last two samples show about the process of a server that is being acted on. */
+export function readSilence(
+  samples: readonly EnsembleSample[],
+  address: string,
+): Pick<PendingAction, 'wasDown' | 'wasPaused'> {
+  const [before, now] = [samples.at(-2), samples.at(-1)].map((sample) => {
+    const server = sample && memberAt(sample, address);
+    return server?.kind === 'unreachable' ? (server.failure ?? 'refused') : undefined;
+  });
+  // A server that wakes up hangs up on the queries that have waited for it.
+  if (before === 'timeout' && (now === 'timeout' || now === 'hangUp')) return { wasPaused: true };
+  return now === undefined || now === 'timeout' ? {} : { wasDown: true };
+}
+
 /**
  * Checks whether the servers show that an action took place. A server resets its session IDs
- * after a restart, but also after an election (which resets `zk_uptime` too). So across an
- * election, new session IDs count only together with other evidence.
+ * after a restart, but also when it rejoins after an election or a long pause (which resets
+ * `zk_uptime` too). In those cases, new session IDs count only together with other evidence.
  */
 export function hasHappened(
   {
@@ -113,6 +129,7 @@ export function hasHappened(
     elects = false,
     isCarriedOut = false,
     wasDown = false,
+    wasPaused = false,
   }: PendingAction,
   model: EnsembleModel,
   status: RolloutServer['status'] | undefined,
@@ -127,6 +144,7 @@ export function hasHappened(
   if (!selfReport) return wasDown && server.kind !== 'answered';
   if (haveSameCreator({ ...selfReport, at, sessionId: BigInt(sessionId) }, selfReport))
     return false;
+  if (wasDown || wasPaused) return wasDown;
   // A command that restarts the leader by mistake succeeds too.
-  return wasDown || (isCarriedOut && elects) || readEpoch(model) === epoch;
+  return (isCarriedOut && elects) || readEpoch(model) === epoch;
 }

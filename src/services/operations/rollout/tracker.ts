@@ -19,6 +19,7 @@ import {
   readCurrentMembership,
   readEpoch,
   readMembership,
+  readSilence,
   readStatus,
   serverWithId,
 } from '../../../domain/operations/rollout/liveState';
@@ -240,8 +241,8 @@ export class RolloutTracker {
     if (pending?.step.id === id) {
       this.noteSentList();
       const { step } = pending;
-      // A timeout may be a mere pause.
-      if (isSilent && (isDown || server.failure !== 'timeout')) pending.wasDown = true;
+      if (isSilent)
+        Object.assign(pending, isDown ? { wasDown: true } : readSilence(samples, server.address));
       if (hasHappened(pending, model, status)) {
         note.sentList = undefined;
         if (step.action === 'stop') note.isStopped = true;

@@ -141,10 +141,10 @@ function describeNonVoting({ nonVoting, leader, voters }: EnsembleModel): RuleFi
   return [
     {
       severity: 'warning',
-      title: l10n.t(
-        'Servers without a vote: {0}',
-        count > nonVoting.length ? count : nameServers(nonVoting),
-      ),
+      title:
+        count > nonVoting.length
+          ? l10n.t('Servers without a vote: {0} in all', count)
+          : l10n.t('Servers without a vote: {0}', nameServers(nonVoting)),
       shortTitle: l10n.t('Servers without a vote'),
       evidence: l10n.t(
         "The leader's list has {0} voters, and disagrees with these servers about their role. They add no fault tolerance.",

@@ -68,7 +68,7 @@ describe('clients-unbalanced', () => {
     [[0, 296, 305], 'No clients on server 1'],
     [[60, 180, 60], 'Too many clients on server 2'],
   ])('reports %j as information', (counts, title) => {
-    expect(check(counts)).toMatchObject([{ severity: 'info', title }]);
+    expect(check(counts)).toMatchObject({ severity: 'info', title });
   });
 
   it.each([[[94, 90, 116]], [[6, 20, 19]], [[0, 9, 12]], [[500]]])('accepts %j', (counts) => {
@@ -76,9 +76,9 @@ describe('clients-unbalanced', () => {
   });
 
   it('warns if the fullest server is near a limit', () => {
-    expect(check([0, 50, 250], { max_file_descriptor_count: 400 })).toMatchObject([
-      { severity: 'warning' },
-    ]);
+    expect(check([0, 50, 250], { max_file_descriptor_count: 400 })).toMatchObject({
+      severity: 'warning',
+    });
   });
 });
 
@@ -90,20 +90,18 @@ describe('noisy-client', () => {
   it('names the client, and does not blame its server', () => {
     const observations = observeClients(3, idle, noisy);
     expect(clientsUnbalanced(observations)).toEqual([]);
-    expect(noisyClient(observations)).toMatchObject([
-      {
-        severity: 'info',
-        title: '10.0.0.7 sends 100% of all requests',
-        evidence: expect.stringContaining(
-          '400 requests/s. Its busiest session is 0x28, on server 2',
-        ) as string,
-      },
-    ]);
+    expect(noisyClient(observations)).toMatchObject({
+      severity: 'info',
+      title: '10.0.0.7 sends 100% of all requests',
+      evidence: expect.stringContaining(
+        '400 requests/s. Its busiest session is 0x28, on server 2',
+      ) as string,
+    });
   });
 
   it('warns if requests queue on its server', () => {
     const observations = observeClients(3, idle, noisy, { outstanding_requests: 500 });
-    expect(noisyClient(observations)).toMatchObject([{ severity: 'warning' }]);
+    expect(noisyClient(observations)).toMatchObject({ severity: 'warning' });
   });
 
   it('accepts equally busy clients behind one address', () => {
@@ -113,6 +111,6 @@ describe('noisy-client', () => {
 
   it('is not checked until the clients were listed twice', () => {
     const observations = { ...observeClients(3, idle, noisy), previousDetails: new Map() };
-    expect(noisyClient(observations)).toMatchObject([{ subject: 'Requests by client' }]);
+    expect(noisyClient(observations)).toMatchObject({ subject: 'Requests by client' });
   });
 });

@@ -52,7 +52,7 @@ it.each<[string, RolloutStep | undefined, string, EnsembleModel, string?]>([
     undefined,
     'unknown, outside, unknown',
     leaderless,
-    'Server 2 left the quorum unexpectedly.',
+    'Server 3 stopped responding.',
   ],
   ['a leader with leaderServes=no', stepOf(1), 'down, synced, outside', model],
   [

@@ -6,6 +6,7 @@ import {
   type PendingAction,
   readCurrentMembership,
   readMembership,
+  readSilence,
   readStatus,
 } from '../../../../../src/domain/operations/rollout/liveState';
 import type { RolloutServer, RolloutStep } from '../../../../../src/domain/rollout/state';
@@ -171,6 +172,15 @@ describe('a step has happened', () => {
       { ...elected, isCarriedOut, elects: true },
     ],
     ['that command has not ended', false, restarted(1), 'synced', { ...elected, elects: true }],
+    ['it rejoined after a pause', false, restarted(1), 'synced', { wasPaused: true, isCarriedOut }],
+    [
+      'it lost the lead in a pause',
+      false,
+      restarted(1),
+      'synced',
+      { ...elected, elects: true, wasPaused: true, isCarriedOut },
+    ],
+    ['it paused, and then was down', true, restarted(1), 'synced', { wasPaused: true, wasDown }],
     ['it is still down', false, silent(1), 'down', { wasDown }],
     ['it is silent', false, silent(1), 'unknown', { wasDown }],
     ['it has no address', false, undefined, 'outside', { wasDown }],
@@ -220,5 +230,23 @@ describe('a step has happened', () => {
   ])('for a reconfig to %s, if the leader has three voters: %s', (list, expected) => {
     const step = { ...restart, action: 'reconfig', list: toMembership(list) } as const;
     expect(happened(step, server(1), 'synced')).toBe(expected);
+  });
+});
+
+describe('a silent server', () => {
+  it.each([
+    ['answered', 'refused', { wasDown: true }],
+    ['answered', 'hangUp', { wasDown: true }],
+    ['answered', 'timeout', {}],
+    ['timeout', 'timeout', { wasPaused: true }],
+    ['timeout', 'hangUp', { wasPaused: true }],
+    ['timeout', 'refused', { wasDown: true }],
+    ['timeout', 'answered', {}],
+    ['hangUp', 'hangUp', { wasDown: true }],
+  ] as const)('with the results %s and %s gives %j', (before, now, expected) => {
+    const samples = [before, now].map((result, at) =>
+      ensembleAt(at, result === 'answered' ? server(1) : silent(1, result)),
+    );
+    expect(readSilence(samples, 's1')).toEqual(expected);
   });
 });

@@ -193,7 +193,7 @@ describe('"All members present"', () => {
     [
       'an unnamed follower without a vote',
       only(1, { values: { synced_followers: 3, synced_non_voting_followers: 1 } }),
-      'violated: Servers without a vote: 1.',
+      'violated: Servers without a vote: 1 in all.',
     ],
     [
       'lists that differ',
