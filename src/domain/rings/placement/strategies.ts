@@ -2,7 +2,7 @@ import { isProblems } from '../../common/problem';
 import { type Balance, computeBalance, computeKeyLoads, fairShares } from './balance';
 import { createPlacement } from './createPlacement';
 import { describeRefusedKey, sampleKeys } from './keyKinds';
-import { isUp } from './members';
+import { isUp, withTypicalWeight } from './members';
 import { computeKeyMovement, computeMovement } from './movement';
 import type { Placement } from './placement';
 import { findDefinition, presets } from './presets';
@@ -15,7 +15,7 @@ const REQUESTS = 100_000;
  * Number of sample keys used to estimate a preset switch when no keys are given. Accurate to 1%.
  */
 const SAMPLE_SIZE = 10_000;
-const JOINING_SERVER = '192.0.2.254:11211';
+const JOINING_SERVER = { address: '192.0.2.254:11211' };
 
 /**
  * The results for one preset on the given servers. Fractions are 0 to 1, measured over the keys if
@@ -88,7 +88,7 @@ function evaluatePreset(preset: Preset, input: StrategyInput): Strategy {
   }
   const sample =
     keys.length > 0 ? keys : sampleKeys(SAMPLE_SIZE, (current ?? now).keyKind, now.keyKind);
-  const joined = now.withServers([...servers, { address: JOINING_SERVER }]);
+  const joined = now.withServers([...servers, withTypicalWeight(JOINING_SERVER, servers)]);
   const left = servers.length > 1 ? now.withServers(servers.slice(0, -1)) : undefined;
   const hasKeys = keys.length > 0;
   const moved = (after: Placement): number =>

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { isProblems, type Result } from '../../common/problem';
 import { createPlacement } from './createPlacement';
-import { nameOf } from './members';
+import { nameOf, withTypicalWeight } from './members';
 import type { Placement } from './placement';
 import { parseServerText } from './serverText';
 import type { Options, Server } from './types';
@@ -51,7 +51,7 @@ export function applyWhatIf<S extends Server>(
     const typed = parseServerText(text);
     return isProblems(typed) ? [] : typed.filter(({ address }) => !known.has(address));
   });
-  const all = [...servers, ...fresh];
+  const all = [...servers, ...fresh.map((server) => withTypicalWeight(server, servers))];
   const names = new Set(all.map(nameOf));
   /** Looks up a server by name, then by address unless that address is some server's name. */
   const find = <T>(changes: ReadonlyMap<string, T>, server: Server): T | undefined =>

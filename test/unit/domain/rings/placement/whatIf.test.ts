@@ -145,6 +145,13 @@ describe('strategies', () => {
     expect(named(all, 'rendezvous').lookupCost).toBe('n');
   });
 
+  it('gives a joining server a typical weight, unless it has its own', () => {
+    const heavy = SERVERS.map((server, i) => ({ ...server, weight: i === 0 ? 200 : 100 }));
+    expect(named(compare(heavy), 'rendezvous').joinMoves).toBeCloseTo(1 / 7, 1);
+    const added = applyWhatIf(heavy, { removed: [], added: ['a:1', 'b:1=1'] }).slice(-2);
+    expect(added.map(({ weight }) => weight)).toEqual([100, 1]);
+  });
+
   it('includes load-balancing policies that do not hash keys', () => {
     const all = compare(SERVERS);
     const random = named(all, 'random');
