@@ -67,9 +67,10 @@ export function adoptPlan(running: RunningEnsemble, sample: EnsembleSample): str
   // Profiles assume some history, which a new installation doesn't have yet.
   const maxZnodes = Math.max(SMALL_TREE, 2 * (running.peak.usage.znodes ?? Infinity));
   let uses: readonly InputChange[] = [];
-  for (const { use } of applications) {
+  for (const { use, isPartial } of applications) {
     if (!use) continue;
-    const more = [...uses, ...input(`uses.${use.profile}`, use.inputs, 'counted in the tree')];
+    const from = isPartial ? 'counted in part of the tree; may be higher' : 'counted in the tree';
+    const more = [...uses, ...input(`uses.${use.profile}`, use.inputs, from)];
     // A profile adds the load of a restart, but it must not contradict what the servers show.
     const isConsistent =
       countZnodes(more) <= maxZnodes &&

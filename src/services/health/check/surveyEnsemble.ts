@@ -15,7 +15,7 @@ import type { RateLimiter } from '../../../zk/api/rateLimiter';
 import type { EnsembleSampler } from '../monitor/sampler';
 import { LiveCheck } from './liveCheck';
 import { runCheck } from './runCheck';
-import { createZnodeSource, withoutValues } from './znodeSource';
+import { createZnodeSource } from './znodeSource';
 
 export interface SurveyOptions extends Pick<RunningEnsemble, 'name' | 'throughput' | 'earlier'> {
   readonly client: Pick<ZkReader, 'exists' | 'getData' | 'getChildren' | 'getConfig'>;
@@ -67,11 +67,15 @@ function findApplications({
   client,
   chroot,
   rateLimiter,
+  signal,
 }: SurveyOptions): Promise<DetectedApplication[]> {
   const source = createZnodeSource(client, {
-    run: (request, lane) => rateLimiter.run(request, lane),
+    run(request, lane) {
+      signal.throwIfAborted();
+      return rateLimiter.run(request, lane);
+    },
   });
-  const tree = new ApplicationTree(withoutValues(source), { now: Date.now(), chroot });
+  const tree = new ApplicationTree(source, { now: Date.now(), chroot });
   const end = performance.now() + SEARCH.ms;
   return detectApplications(tree, {
     maxZnodes: SEARCH.znodes,
