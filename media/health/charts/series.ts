@@ -101,5 +101,8 @@ function listMarks(band: Band | undefined, unit: Chart['unit']): ChartMark[] {
   const range = low > 0 ? `${text(low)} – ${text(high)}` : text(high);
   const planned = { kind: 'band', text: `${l10n.t('planned')} ${range}`, low, y: high } as const;
   if (limit === undefined) return [planned];
-  return [planned, { kind: 'limit', text: l10n.t('limit {0}', valueText(limit, unit)), y: limit }];
+  return [
+    planned,
+    { kind: 'limit', text: l10n.t('alert at {0}', valueText(limit, unit)), y: limit },
+  ];
 }

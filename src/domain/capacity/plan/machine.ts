@@ -23,7 +23,8 @@ export interface Size {
 
 /** The machine of each ZooKeeper server. */
 export interface Machine {
-  readonly cores: Size;
+  /** `busy` is the use that the reason names. */
+  readonly cores: Size & { readonly busy: number };
   readonly memory: Size;
   /** `-Xmx`: the recommended heap, or the largest that fits in the stated memory. */
   readonly heap: Size;
@@ -150,23 +151,21 @@ function sizeCores(
   load: ZooKeeperLoad,
   { usage, burst, needed }: EnsembleShape,
   heapBytes: number,
-): Size {
+): Machine['cores'] {
   const forPeak = usage.cpu / input.utilizationGoal;
   const forRestart = hasBurst(load) ? burst.usage.cpu / restartUtilization(input) : 0;
   const forJvm = Math.ceil(Math.max(1, heapBytes / HEAP_PER_CORE));
-  const busy = (cores: number): string => short(Math.max(0.1, cores), cores < 1 ? 1 : 2);
-  return toSize(input.cores, {
+  const busy = forRestart > forPeak ? burst.usage.cpu : usage.cpu;
+  const shown = short(Math.max(0.1, busy), busy < 1 ? 1 : 2);
+  const size = toSize(input.cores, {
     needed: needed.cpu,
     recommended: roundUpTo(CORES, Math.max(forPeak, forRestart, needed.cpu) + forJvm),
     reason:
       forRestart > forPeak
-        ? l10n.t(
-            '{0} busy when all clients restart, and {1} for the JVM',
-            busy(burst.usage.cpu),
-            forJvm,
-          )
-        : l10n.t('{0} busy at the peak, and {1} for the JVM', busy(usage.cpu), forJvm),
+        ? l10n.t('{0} busy when all clients restart, and {1} for the JVM', shown, forJvm)
+        : l10n.t('{0} busy at the peak, and {1} for the JVM', shown, forJvm),
   });
+  return { ...size, busy };
 }
 
 function sizeDisk(input: EnsembleInput, { needed, recommended }: Estimates['disk']): Size {

@@ -117,12 +117,14 @@ function describeDuration(months: number, now?: number): string {
   return l10n.t('until {0}', formatDate(end.getTime()).slice(0, 'YYYY-MM'.length));
 }
 
-/** Lists the hardware figures that come from defaults, although they could be measured. */
+/** Lists what the plan assumes about the hardware. */
 export function listAssumptions({ input: { ensemble }, computed: { shape } }: PlanFacts): string[] {
   return [
     !shape.isMeasured &&
       l10n.t('Throughput is that of a typical server, until a load test measures it.'),
     ensemble.fsyncMs === 0 && l10n.t('An fsync takes {0} ms.', short(1000 * shape.fsync)),
+    ensemble.dedicatedLogDevice &&
+      l10n.t('The disk space is split over two devices, one of them only for the transaction log.'),
   ].filter((part) => part !== false);
 }
 
@@ -149,12 +151,16 @@ export function describeTiles(facts: PlanFacts): ReportTile[] {
       id: 'cpu',
       title: l10n.t('CPU'),
       value: describeCores(cores.size),
+      ...(cores.needed <= cores.size && { used: cores.busy / cores.size }),
     },
     {
       ...describeSize(disk, 'ensemble.diskBytes'),
       id: 'disk',
       title: l10n.t('Disk'),
       value: describeDisk(input, disk.size),
+      ...(input.ensemble.dedicatedLogDevice && {
+        reason: l10n.t('{0}. The log needs its own device', disk.reason),
+      }),
       reserved: sizing.disk.recommended / disk.size,
     },
     network.size > NETWORKS[0] || network.needed > network.size

@@ -48,7 +48,7 @@ export function reportLoad(
     }
     noteTimeout(PROFILES[use.name].title, use.sessionTimeoutMs.value, report);
   }
-  const all = l10n.t('from “uses” and “ownLoad”, members and clients');
+  const all = l10n.t('all applications, custom numbers and pool members');
   const paths =
     load.watchedPaths === 1
       ? l10n.t('on 1 path')
@@ -60,7 +60,7 @@ export function reportLoad(
       label: l10n.t('Watches'),
       because: hasPathForEachWatch(ownLoad)
         ? l10n.t(
-            '{0}: each of the {1} watches in “ownLoad” is assumed to have its own path, the worst case',
+            '{0}: each of the {1} custom watches is assumed to have its own path, the worst case',
             paths,
             short(ownLoad.watches),
           )
@@ -237,7 +237,7 @@ export function reportSizing(
   report.add('ensemble.znodes', size.znodes, '1', {
     label: l10n.t('Znodes'),
     model: 'heap',
-    because: l10n.t('from “uses” and “ownLoad”'),
+    because: l10n.t('all applications and custom numbers'),
   });
   report.add('ensemble.connections', size.connections, '1', {
     label: l10n.t('Connections per server'),

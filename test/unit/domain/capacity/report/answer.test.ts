@@ -86,6 +86,13 @@ describe('the answer of a plan', () => {
     expect(report(SOLR).answer.caution).toBe('');
   });
 
+  it('fills the CPU bar with the busy cores that its text names', () => {
+    const solr = { nodes: 60, collections: 1000, shards: 4, replicas: 3 };
+    const cpu = report({ uses: { solr } }).tiles.find(({ id }) => id === 'cpu');
+    const shown = (cpu?.used ?? 0) * parseFloat(cpu?.value ?? '');
+    expect(shown / parseFloat(cpu?.reason ?? '')).toBeCloseTo(1, 1);
+  });
+
   it('keeps every size when the tiles’ values are entered', () => {
     const { tiles } = report(SOLR);
     const stated = tiles.map(
@@ -106,8 +113,11 @@ describe('the answer of a plan', () => {
   });
 
   it('lists the assumptions until they are measured', () => {
-    expect(report(SOLR).assumptions).toHaveLength(2);
-    expect(report({ ensemble: { ...MEASURED, fsyncMs: 2 } }).assumptions).toEqual([]);
+    expect(report(SOLR).assumptions).toHaveLength(3);
+    expect(report(SOLR).assumptions.at(-1)).toContain('only for the transaction log');
+    expect(
+      report({ ensemble: { ...MEASURED, fsyncMs: 2, dedicatedLogDevice: false } }).assumptions,
+    ).toEqual([]);
   });
 
   it('prints about 15 lines, and the rest on request', () => {
