@@ -41,9 +41,11 @@ export function AdjustPanel() {
         {snapshot.kinds.length > 0 && (
           <Button onClick={() => importLoad('field')}>{l10n.t('From a znode field…')}</Button>
         )}
-        <button disabled={text.trim() === ''} onClick={() => post({ type: 'suggestWeights' })}>
-          {l10n.t('Suggest weights')}
-        </button>
+        {snapshot.isWeighted && (
+          <button disabled={text.trim() === ''} onClick={() => post({ type: 'suggestWeights' })}>
+            {l10n.t('Suggest weights')}
+          </button>
+        )}
       </div>
       <Rates />
     </>
@@ -68,8 +70,8 @@ function Rates() {
   return (
     <div class="controls" onChange={(event) => postRates(event.currentTarget)}>
       {field('arrivals', l10n.t('Total requests/s'))}
-      {field('parallel', l10n.t('Concurrent requests per server'))}
-      {field('service', l10n.t('Requests/s of each'))}
+      {field('parallel', l10n.t('Workers per server'))}
+      {field('service', l10n.t('Requests/s per worker'))}
     </div>
   );
 }

@@ -38,13 +38,14 @@ function Strategies({ comparison }: { readonly comparison: RingComparison }) {
   const current = snapshot.placementAfter?.preset ?? snapshot.preset;
   const rank = ({ preset, problem, balance }: Strategy): number =>
     preset.id === current ? 0 : problem === undefined ? balance.maxOverMean : Number.MAX_VALUE;
-  const describe = ({ preset, options = {}, problem }: Strategy) => {
+  const describe = ({ preset, options = {}, problem, lookupCost }: Strategy) => {
     const { id, title, program, comparisonOnly, policy } = preset;
     const use = comparisonOnly ? l10n.t('for comparison only') : policy && l10n.t('per request');
     const chosen = Object.entries(options)
       .filter(([, value]) => value !== '' && value !== false)
       .map(([name, value]) => `${name} ${String(value)}`);
-    const notes = [program, chosen.join(', '), id === current ? l10n.t('selected') : use, problem];
+    const last = problem ?? l10n.t('O({0}) lookup', lookupCost);
+    const notes = [program, chosen.join(', '), id === current ? l10n.t('selected') : use, last];
     return (
       <>
         <div class="title">{title}</div>
@@ -64,7 +65,8 @@ function Strategies({ comparison }: { readonly comparison: RingComparison }) {
       <p class="note">
         {keys > 0
           ? l10n.t('{0} keys each.', formatCount(keys))
-          : l10n.t('Shares of the hash space. Add keys to compare key counts.')}
+          : l10n.t('Shares of the hash space. Add keys to compare key counts.')}{' '}
+        {l10n.t('A server of median weight joins; {0} leaves.', leaver)}
       </p>
       <Table
         class="strategies"
@@ -77,8 +79,7 @@ function Strategies({ comparison }: { readonly comparison: RingComparison }) {
             moves(row.preset.id === current ? undefined : row.switchMoves),
           ),
           column(l10n.t('Moves when one joins'), (row) => moves(row.joinMoves)),
-          column(l10n.t('Moves when {0} leaves', leaver), (row) => moves(row.leaveMoves)),
-          column(l10n.t('Lookup'), (row) => `O(${row.lookupCost})`),
+          column(l10n.t('Moves when one leaves'), (row) => moves(row.leaveMoves)),
         ]}
       />
     </>

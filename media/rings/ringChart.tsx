@@ -102,7 +102,7 @@ function describeArcs(
   highlighted: ServerShare | undefined,
   hasKeys: boolean,
 ) {
-  if (highlighted) return l10n.t('Raised: {0}', highlighted.name);
+  if (highlighted) return l10n.t('Highlighted: {0}', highlighted.name);
   const owners =
     moved.length > 0 ? l10n.t('Ring: owners before') : l10n.t('Ring: all hashes, by owner');
   return [

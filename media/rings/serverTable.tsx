@@ -181,9 +181,11 @@ function RowActions({ part: { server, index } }: { readonly part: ServerShare })
       >
         {isUndo ? l10n.t('Undo') : l10n.t('Remove')}
       </Button>
-      <Button class="link" aria-label={l10n.t('Weight of {0}', label)} onClick={editWeight}>
-        {l10n.t('Weight')}
-      </Button>
+      {snapshot.isWeighted && (
+        <Button class="link" aria-label={l10n.t('Weight of {0}', label)} onClick={editWeight}>
+          {l10n.t('Weight')}
+        </Button>
+      )}
     </span>
   );
 }

@@ -65,10 +65,14 @@ export function ChangeServer({ server }: { readonly server: RingServer }) {
   };
   return (
     <InputForm onSubmit={setWeight}>
-      <LabeledControl label={l10n.t('Weight of {0}', label)}>
-        <NumberInput key={address} id="what-if-weight" min={0} step="any" value={shownWeight} />
-      </LabeledControl>
-      <Button type="submit">{l10n.t('Preview')}</Button>
+      {snapshot.isWeighted && (
+        <>
+          <LabeledControl label={l10n.t('Weight of {0} (0 drains it)', label)}>
+            <NumberInput key={address} id="what-if-weight" min={0} step="any" value={shownWeight} />
+          </LabeledControl>
+          <Button type="submit">{l10n.t('Preview')}</Button>
+        </>
+      )}
       <Button id="drain" onClick={drain}>
         {l10n.t('Drain')}
       </Button>

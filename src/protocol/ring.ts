@@ -142,6 +142,8 @@ export interface RingSnapshot {
   readonly keyPrompt: string | undefined;
   /** Whether the application assigns the owners, so that no other placement can be tried. */
   readonly isAssigned: boolean;
+  /** Whether the placement follows weights, with the what-if applied. */
+  readonly isWeighted: boolean;
   readonly presets: readonly RingPresetChoice[];
   readonly preset: string;
   readonly presetNote: string;

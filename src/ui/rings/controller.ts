@@ -263,11 +263,7 @@ export class RingController implements Disposable {
     );
     if (weights) this.choose({ ...current, whatIf: { ...whatIf, weights } });
     else if (result === this.result) {
-      const { preset } = result.after ?? result.now;
-      const message = preset.weighted
-        ? l10n.t('No weights were found that would spread this load more evenly.')
-        : l10n.t('{0} ignores weights.', preset.title);
-      context.notify(message);
+      context.notify(l10n.t('No weights were found that would spread this load more evenly.'));
     }
   }
 

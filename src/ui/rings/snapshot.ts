@@ -75,6 +75,7 @@ export function buildSnapshot(state: RingState, context: SnapshotContext): RingS
     variants: feed.variants ?? [],
     keyPrompt: isAssigned || id === feed.program?.preset ? feed.keyPrompt : undefined,
     isAssigned,
+    isWeighted: other?.weighted ?? false,
     presets: listPresets(feed.program),
     preset: id,
     presetNote: preset ? describePresetStatus(preset) : '',

@@ -175,9 +175,9 @@ export const ringControls = (scene: () => Scene) =>
       await expect.poll(() => selected.count()).toBe(0);
     });
 
-    it("raises a server's arcs while the pointer is on its row", async () => {
+    it("highlights a server's arcs while the pointer is on its row", async () => {
       await page().locator('tr[data-address^="cache-3."]').hover();
-      await page().locator('#stage.dimmed .legend', { hasText: 'Raised: cache-3' }).waitFor();
+      await page().locator('#stage.dimmed .legend', { hasText: 'Highlighted: cache-3' }).waitFor();
       expect(await page().locator('#stage .own path').getAttribute('d')).toMatch(/^M/);
       await page().locator('h1').hover();
       await page().locator('#stage .own path').waitFor({ state: 'detached' });
@@ -313,6 +313,12 @@ export const ringControls = (scene: () => Scene) =>
     it('compares placement strategies', async () => {
       await enter('#compare');
       await page().locator('.strategies tbody tr').first().waitFor({ timeout: 60_000 });
+      const width = async (selector: string) =>
+        (await page().locator(selector).boundingBox())?.width;
+      expect(await width('.strategies')).toBeCloseTo(
+        (await width('.scroll:has(.strategies)')) ?? 0,
+        0,
+      );
       const names = await texts('.strategies tbody .title');
       expect(names).toContain('Jump consistent hash');
       expect(names.length).toBeGreaterThan(10);

@@ -268,6 +268,9 @@ describe('RingController', () => {
     controller.receive({ type: 'suggestWeights' });
     await until(() => expect(last().choices.whatIf.weights).toBeDefined());
     for (const { after } of last().servers) expect(after?.load).toBeCloseTo(1 / 3, 1);
+    expect(last().isWeighted).toBe(true);
+    controller.receive({ type: 'whatIf', whatIf: { removed: [], added: [], preset: 'jump' } });
+    await until(() => expect(last().isWeighted).toBe(false));
   });
 
   it('compares strategies with the what-if applied, even while servers write their load to their znodes', async () => {
