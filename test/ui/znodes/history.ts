@@ -92,6 +92,7 @@ export const history = (scene: () => Scene) =>
       await (await Dialog.find(workbench.page)).press('Undo');
       await expect.poll(value('/shop/timeout')).toBe('45');
       await row('restored').waitFor();
+      await expect.poll(rows).toContainEqual(expect.stringMatching(/changed · 45 → 60 .* by you$/));
       await clearNotifications();
       await workbench.inlineAction(
         view.root.locator('.monaco-list-row[data-last-element="true"]'),

@@ -53,9 +53,24 @@ export function getValueAccess(
 
 const MAX_CHARACTERS = 60;
 
-/** Returns a one-line excerpt of a value, for identifying it in a list. */
-export function formatExcerpt(data: Uint8Array): string {
-  const text = decodeUtf8(data)?.replace(/\s+/g, ' ').trim();
+/** How much of the common text precedes the first difference in an excerpt. */
+const LEAD_CHARACTERS = 20;
+
+const toLine = (data: Uint8Array) => decodeUtf8(data)?.replace(/\s+/g, ' ').trim();
+
+/**
+ * Returns a one-line excerpt of a value, for identifying it in a list.
+ * @param other a value shown next to it. The excerpt then includes their first difference
+ */
+export function formatExcerpt(data: Uint8Array, other?: Uint8Array): string {
+  const [text, otherText = ''] = [toLine(data), other && toLine(other)];
   if (text === undefined || text.includes('\0')) return l10n.t('binary data');
-  return text === '' ? l10n.t('no text') : shorten(text, MAX_CHARACTERS);
+  if (text === '') return l10n.t('no text');
+  let same = 0;
+  while (same < text.length && text[same] === otherText[same]) same++;
+  const isWhole = Math.max(text.length, otherText.length) <= MAX_CHARACTERS;
+  if (isWhole || same <= LEAD_CHARACTERS) return shorten(text, MAX_CHARACTERS);
+  // The cut may split a surrogate pair.
+  const rest = text.slice(same - LEAD_CHARACTERS).replace(/^\p{Cs}/u, '');
+  return shorten(`…${rest}`, MAX_CHARACTERS);
 }

@@ -43,7 +43,7 @@ export async function chooseEarlier(
 ): Promise<EarlierValue> {
   const { valueHistory, undo, ui, describeTime } = context;
   const name = displayName(path);
-  const { values, afterImages } = await readJournaledValues(undo, connectionId, path);
+  const { values, afterImages, undone } = await readJournaledValues(undo, connectionId, path);
   for (const value of values) valueHistory.add(key, value);
   const earlier = valueHistory.of(key).filter(({ data }) => !equalBytes(data, now.data));
   const named = earlier.find(
@@ -52,19 +52,19 @@ export async function chooseEarlier(
   if (named) return named;
   if (earlier.length === 0) throw new UserError(l10n.t('No earlier values of {0} yet.', name));
   const isOurs = (mark: ValueVersion): boolean =>
-    afterImages.some((written) => sameVersion(written, mark));
+    [...afterImages, ...undone].some((written) => sameVersion(written, mark));
   // Our writes are journaled, so a current value that isn't in the journal came from another
   // client.
   const isOthers = afterImages.length > 0 && !isOurs(now.stat);
   return ui.pick({
     title: l10n.t('Compare {0} with Earlier Value', name),
     placeholder: [
-      l10n.t('Now: {0}', formatExcerpt(now.data)),
+      l10n.t('Now: {0}', formatExcerpt(now.data, earlier[0]?.data)),
       ...(isOthers ? [l10n.t('by somebody else')] : []),
       describeTime(now.stat.mtime),
     ].join(' · '),
     items: earlier.map((value) => ({
-      label: formatExcerpt(value.data),
+      label: formatExcerpt(value.data, now.data),
       detail: [
         ...(isOurs(value) ? [l10n.t('by you')] : []),
         describeTime(value.mtime),

@@ -153,8 +153,8 @@ function withValues(
     ...question,
     details: [
       ...question.details,
-      ...(written?.data ? [l10n.t('Now: {0}', formatExcerpt(written.data))] : []),
-      l10n.t('Before: {0}', formatExcerpt(before.data)),
+      ...(written?.data ? [l10n.t('Now: {0}', formatExcerpt(written.data, before.data))] : []),
+      l10n.t('Before: {0}', formatExcerpt(before.data, written?.data)),
     ],
     alternative: {
       label: l10n.t('Compare'),

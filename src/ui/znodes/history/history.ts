@@ -320,12 +320,13 @@ async function listSeenRows(
     if (znode?.connectionId !== connectionId || values.length < 2) continue;
     const { path } = znode;
     if (!isIncluded(path)) continue;
-    const { afterImages } = await readJournaledValues(undo, connectionId, path);
+    const { afterImages, undone } = await readJournaledValues(undo, connectionId, path);
     for (const [index, after] of values.entries()) {
       const before = values[index + 1];
       const isJournaled = afterImages.some((written) => sameVersion(written, after));
       if (!before || isJournaled) continue;
-      rows.push({ kind: 'seen', id: `seen-${before.id}-${after.id}`, path, before, after });
+      const isOurs = undone.some((written) => sameVersion(written, after));
+      rows.push({ kind: 'seen', id: `seen-${before.id}-${after.id}`, path, before, after, isOurs });
     }
   }
   return rows;

@@ -20,6 +20,8 @@ export interface SeenRow {
   readonly path: ZPath;
   readonly before: EarlierValue;
   readonly after: EarlierValue;
+  /** Set if we made the change, and have undone it since. */
+  readonly isOurs?: boolean;
 }
 
 /** A change in the *History* view. */

@@ -151,13 +151,13 @@ function summarizeEntry({ entry, logged }: JournalRow, count: number | undefined
   };
 }
 
-function summarizeSeen({ path, before, after }: SeenRow): Summary {
+function summarizeSeen({ path, before, after, isOurs }: SeenRow): Summary {
   return {
     path,
     time: after.mtime,
     icon: ICONS.setData,
     verb: describeKind('setData'),
-    author: l10n.t('seen in the editor'),
+    author: isOurs ? l10n.t('by you') : l10n.t('seen in the editor'),
     details: [displayName(path), l10n.t('Version {0} → {1}', before.version, after.version)],
   };
 }

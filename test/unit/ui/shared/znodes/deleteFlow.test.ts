@@ -412,6 +412,16 @@ describe('the delete command', () => {
     expect(await context.undo.list()).toHaveLength(1);
   });
 
+  it('previews the part of two long values that differs', async () => {
+    const both = as({ press: 'Compare' });
+    for (const limit of [100, 250]) {
+      const text = `${'a'.repeat(80)} limit=${limit} ${'z'.repeat(80)}`;
+      await journaledSave(client, both.undo, path('/leaf'), text);
+    }
+    await expect(undoNewest(both)).rejects.toBeInstanceOf(Canceled);
+    expect(user.asked.at(-1)).toMatch(/Now: …a+ limit=250 z.*\nBefore: …a+ limit=100 z/);
+  });
+
   it('previews the value to restore when a znode was saved twice', async () => {
     const both = as({ press: 'Compare' });
     for (const text of ['second', 'third']) {
