@@ -73,7 +73,7 @@ function show(): void {
           <Tiles>{status.tiles.map(toTile)}</Tiles>
         </Rollout>
       )}
-      {/* A complete rollout is the whole page, until the user goes back. */}
+      {/* A complete rollout is the whole page, until the user goes back or it expires. */}
       {status.rollout?.ending !== 'done' && (
         <>
           {!status.rollout && <Overview />}
@@ -120,7 +120,10 @@ function openSection(id: string): void {
   show();
 }
 
+const isRolling = (): boolean => !!snapshot?.status.rollout && !snapshot.status.rollout.ending;
+
 listen((received) => {
+  const wasRolling = isRolling();
   if (received.type === 'snapshot') {
     snapshot = received;
     rows = unpackRows(received.rows);
@@ -137,6 +140,8 @@ listen((received) => {
     if (received.row) rows = trimRows([...rows, received.row]);
   }
   show();
+  // A rollout's progress and its Stop button are at the top.
+  if (isRolling() && !wasRolling) window.scrollTo(0, 0);
 });
 onThemeChange(show);
 window.addEventListener('focus', reportWatching);

@@ -132,7 +132,11 @@ function HealthLink() {
       <ActionButton look="link" message={request({ kind: 'close' })}>
         {l10n.t('Back to Health')}
       </ActionButton>
-      <span class="note">{tone !== 'healthy' && title}</span>
+      {tone !== 'healthy' && (
+        <span>
+          <ToneSymbol tone={tone} /> {title}
+        </span>
+      )}
     </p>
   );
 }

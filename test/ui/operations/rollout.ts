@@ -46,8 +46,15 @@ export const rollout = (scene: () => Pick<Scene, 'workbench'>) =>
     it('restarts the sandbox, the leader last, and offers to rebalance', async () => {
       await workbench.run('ZooKeeper: Start Sandbox');
       await workbench.row('inventory-1').waitFor();
+      await workbench.contextMenu(workbench.row('Sandbox'), 'Show Health (Monitor)');
+      await unfold(workbench, 'charts');
+      const top = async () => (await workbench.webview().locator('h1').first().boundingBox())?.y;
+      await claims().scrollIntoViewIfNeeded();
+      expect(await top()).toBeLessThan(0);
       await workbench.contextMenu(workbench.row('Sandbox'), 'Server', 'Rolling Restart…');
       await confirm(/3\. Restart server 3 · 127\.0\.0\.1 · leader/, 'Restart');
+      await heading('Sandbox: rolling restart');
+      expect(await top()).toBeGreaterThan(0);
       await heading('Sandbox: the restart is complete');
       expect(await section().locator('[data-phase="done"]').count()).toBe(3);
       expect((await section().locator('.tiles').innerText()).replace(/\s+/g, ' ')).toMatch(

@@ -25,6 +25,9 @@ import type { Services } from '../../shared/services';
 import { plainText } from '../../shared/text/plainText';
 import { askConsent, askUnlocked, describeHostedStep } from './questions';
 
+/** How long a complete rollout covers the Health page. Its numbers are not updated. */
+const RESULT_MS = 2 * 60_000;
+
 export interface ConfirmedRollout {
   readonly connectionId: string;
   /** The connection's name, escaped for display. */
@@ -119,6 +122,7 @@ export class RolloutRun implements ShownRollout {
     this.statusItem.dispose();
     const { ending, title, explanation } = this.view;
     log.info(`${connectionId}: rollout: ${[ending, ...explanation].join(' ')}`);
+    if (ending === 'done') setTimeout(() => this.expire(), RESULT_MS).unref();
     if (this.isClosed || isHealthVisible()) return;
     ui.notify({
       severity: ending === 'done' || ending === 'canceled' ? 'info' : 'warning',
@@ -177,6 +181,17 @@ export class RolloutRun implements ShownRollout {
         this.abort.abort();
         return this.services.rollouts.set(connectionId, undefined);
     }
+  }
+
+  /** Gives the page back to Health. What the user still has to do moves to a notification. */
+  private expire(): void {
+    const { ui, rollouts } = this.services;
+    if (rollouts.get(this.job.connectionId) !== this) return;
+    void this.handle({ kind: 'close' });
+    const { explanation, followUp } = this.view;
+    const connect = followUp?.connectString && `${followUp.text} ${followUp.connectString}`;
+    for (const text of connect ? [...explanation, connect] : explanation)
+      ui.notify({ severity: 'info', message: l10n.t('{0}: {1}', this.job.name, text) });
   }
 
   private describeState(): string {

@@ -1,6 +1,7 @@
 import { afterAll, expect, it, vi } from 'vitest';
 import { silentLogger } from '../../../../../src/base/logger';
 import { RolloutRun } from '../../../../../src/ui/operations/rollout/rolloutRun';
+import { Rollouts } from '../../../../../src/ui/shared/rollouts';
 import { ScriptedUser } from '../../../../fakes/scriptedUser';
 
 // Test files share a module cache, which must not keep the stand-ins.
@@ -23,9 +24,12 @@ vi.mock('../../../../../src/services/operations/rollout/rollout', () => ({
     }),
 }));
 
-it('shows a complete rollout as done, although the connection can’t be updated', async () => {
+it('shows a complete rollout for two minutes, and keeps what is left to do', async (t) => {
+  vi.useFakeTimers();
+  t.onTestFinished(() => void vi.useRealTimers());
+  const [ui, rollouts] = [new ScriptedUser(), new Rollouts()];
   const run = new RolloutRun(
-    { ui: new ScriptedUser(), log: silentLogger, rollouts: new Map() as never },
+    { ui, log: silentLogger, rollouts },
     {
       connectionId: 'local',
       name: 'Local',
@@ -49,4 +53,8 @@ it('shows a complete rollout as done, although the connection can’t be updated
   await run.start({ sampler: { sampleNow: () => Promise.resolve() } } as never, undefined);
   expect(run.view).toMatchObject({ ending: 'done', title: 'Local: the plan is applied' });
   expect(run.view.explanation[0]).toContain('disk full');
+  expect(rollouts.get('local')).toBe(run);
+  vi.advanceTimersByTime(120_000);
+  expect(rollouts.get('local')).toBeUndefined();
+  expect(ui.notices.at(-1)?.message).toContain('disk full');
 });
