@@ -18,6 +18,8 @@ export interface RolloutServer {
    * `diverged` means that it follows or observes, but holds other data.
    */
   readonly status: 'leading' | 'synced' | 'lagging' | 'diverged' | 'outside' | 'down' | 'unknown';
+  /** Set if its queries time out, as with a frozen process, and it is not known to be stopped. */
+  readonly mayBeHung?: boolean;
   /**
    * The list that it runs with, or last ran with during this rollout. Undefined if unknown, or if
    * it was down from the start. Never guess it from another server's list.

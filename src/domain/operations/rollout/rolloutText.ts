@@ -6,7 +6,7 @@ import { hasMember } from '../../rollout/stages';
 import type { RolloutGoal, RolloutServer, RolloutState, RolloutStep } from '../../rollout/state';
 import type { RolloutRow } from './progress';
 
-export function describeStatus(status: RolloutServer['status']): string {
+export function describeStatus({ status, mayBeHung }: RolloutServer): string {
   return {
     leading: l10n.t('leader'),
     synced: l10n.t('in sync'),
@@ -15,17 +15,17 @@ export function describeStatus(status: RolloutServer['status']): string {
     outside: l10n.t('not in the quorum'),
     down: l10n.t('down'),
     unknown: l10n.t('no response'),
-  }[status];
+  }[mayBeHung && status === 'down' ? 'unknown' : status];
 }
 
 /** Returns a server's phase and its text. `current` is the step in progress, if there is one. */
 export function describePhase(
-  { id, status }: RolloutServer,
+  server: RolloutServer,
   remaining: readonly RolloutStep[],
   current: { readonly step: RolloutStep; readonly hasHappened: boolean } | undefined,
   isTouched: boolean,
 ): Pick<RolloutRow, 'phase' | 'text'> {
-  const text = describeStatus(status);
+  const [{ id }, text] = [server, describeStatus(server)];
   if (current?.step.id === id) {
     const acting = {
       start: l10n.t('starting'),
@@ -41,8 +41,8 @@ export function describePhase(
 
 /** Describes the quorum, each server's status, and the lists if they differ. */
 export function describeEnsembleState(state: RolloutState): string[] {
-  const statuses = state.map(({ label, status }) =>
-    l10n.t('Server {0}: {1}.', label, describeStatus(status)),
+  const statuses = state.map((server) =>
+    l10n.t('Server {0}: {1}.', server.label, describeStatus(server)),
   );
   if (state.length === 1) return statuses;
   const lists = groupBy(
@@ -60,6 +60,16 @@ export function describeEnsembleState(state: RolloutState): string[] {
     ...(sides.length > 1 ? [sides.join(' ')] : []),
   ];
 }
+
+/** Says what to do about servers that may be hung. No step can start or stop those. */
+export const describeHung = (state: RolloutState, goal: RolloutGoal): string[] =>
+  state
+    .filter(({ mayBeHung }) => mayBeHung)
+    .map(({ id, label }) =>
+      hasMember(goal.membership, id)
+        ? l10n.t('Server {0} may be hung. If so, kill its process before you start it.', label)
+        : l10n.t('Server {0} may be hung. Kill its process, or it may return as a stray.', label),
+    );
 
 /** Explains the first recovery and all outages among these steps. Empty if there are none. */
 export function describeRisks(steps: readonly RolloutStep[]): string[] {

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { RolloutPreview } from '../../../domain/operations/rollout/progress';
-import { describeRisks } from '../../../domain/operations/rollout/rolloutText';
+import { describeHung, describeRisks } from '../../../domain/operations/rollout/rolloutText';
 import { mixedListsWarning } from '../../../domain/rollout/stages';
 import { listSteps } from '../../../domain/rollout/steps';
 import type { RolloutDriver } from './driver';
@@ -39,6 +39,7 @@ export async function previewRollout(
     'reasons' in decision ? decision.reasons : [],
   ].flat();
   const warnings = [
+    describeHung(state, goal),
     describeRisks(remaining),
     mixedListsWarning(from, goal) ?? [],
     restarted.length > 0

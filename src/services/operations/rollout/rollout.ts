@@ -17,6 +17,7 @@ import type {
 } from '../../../domain/operations/rollout/progress';
 import {
   describeEnsembleState,
+  describeHung,
   describeRisks,
   describeStatus,
   describeWayOut,
@@ -94,7 +95,8 @@ class Rollout {
       await this.records.remove();
       const problems = (await target.verify?.(this.tracker.live)) ?? [];
       if (problems.length > 0) return this.toOutcome('stopped', problems);
-      return this.toOutcome('done', target.shortfall ?? []);
+      const hung = describeHung(this.tracker.state, this.tracker.goal);
+      return this.toOutcome('done', [...hung, ...(target.shortfall ?? [])]);
     } catch (error) {
       heartbeat?.dispose();
       return await this.stop(error, heartbeat !== undefined);
@@ -363,15 +365,14 @@ class Rollout {
     const failed = aborted || !baseline ? [] : listFailed(baseline, tracker.state);
     const rows = this.progress.rows.map((row) => {
       const server = failed.find(({ id }) => id === row.id);
-      return server
-        ? { ...row, phase: 'failed' as const, text: describeStatus(server.status) }
-        : row;
+      return server ? { ...row, phase: 'failed' as const, text: describeStatus(server) } : row;
     });
     // A start that didn't go through may have left no log, so the user isn't sent to look for one.
     const step = isUndone && !driver.readLog ? tracker.pending?.step : undefined;
     const logged = failed.filter(({ id }) => step?.action !== 'start' || step.id !== id);
     explanation.push(
       ...describeEnsembleState(tracker.state),
+      ...describeHung(tracker.state, tracker.goal),
       ...(await Promise.all(logged.map(({ id, label }) => explainLog(driver, id, label)))).flat(),
       ...describeWayOut(tracker.state, this.options.target.goal).filter(
         (line) => !explanation.includes(line),

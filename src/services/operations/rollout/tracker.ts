@@ -257,7 +257,8 @@ export class RolloutTracker {
     const isStale = isWanted && ((await this.readIsStale(id)) ?? note.isRestarted !== true);
     if (note.sentList && isSameList(note.list, note.sentList)) note.sentList = undefined;
     const { list, sentList } = note;
-    return { id, label: this.observer.labelOf(id), status, list, sentList, isStale };
+    const hang = isSilent && !isDown && server.failure === 'timeout' && { mayBeHung: true };
+    return { id, label: this.observer.labelOf(id), status, ...hang, list, sentList, isStale };
   }
 
   /**

@@ -63,6 +63,14 @@ async function setUp({ onTestFinished }: TestContext, { isEnsemble = true, alsoA
   return { ensemble, sampler, acted, restart, run, preview, interrupt, options };
 }
 
+/** Accepts connections and never answers, as a frozen process does. Returns its port. */
+async function listenFrozen({ onTestFinished }: TestContext, port = 0): Promise<number> {
+  const server = createServer({ allowHalfOpen: true }, (socket) => socket.on('error', () => {}));
+  onTestFinished(() => void server.close());
+  await once(server.listen({ port, host: '127.0.0.1' }), 'listening');
+  return (server.address() as AddressInfo).port;
+}
+
 describe.concurrent('a rolling restart', { timeout: 60_000 }, () => {
   it('takes the leader last, and leaves no record that the next would follow', async (t) => {
     const { run, acted, preview } = await setUp(t);
@@ -124,6 +132,30 @@ describe.concurrent('a rolling restart', { timeout: 60_000 }, () => {
     const { ending, explanation } = await run(() => Promise.resolve(), { stepTimeoutMs: 1_000 });
     t.expect([ending, acted]).toEqual(['stopped', [1]]);
     t.expect(explanation[0]).toMatch(/^The command succeeded, but server 1 did not restart /);
+  });
+
+  it('suggests that a server that never answers is hung', async (t) => {
+    const { ensemble, run } = await setUp(t);
+    await ensemble.stopServer(1);
+    await listenFrozen(t, Number(ensemble.servers[0].address.split(':')[1]));
+    const more = { target: restartTarget(['1']), stepTimeoutMs: 300 };
+    const { explanation } = await run(() => Promise.resolve(), more);
+    t.expect(explanation.join(' ')).toMatch(/Server 1: no response\..* Server 1 may be hung/);
+  });
+
+  it('says to end a frozen server that an abandoned resize has started', async (t) => {
+    const { run, interrupt, ensemble } = await setUp(t);
+    const first = Number(ensemble.servers[0].address.split(':')[1]);
+    const note = (id: number, port: number) => ({ id, target: { host: '127.0.0.1', port } });
+    await interrupt({ notes: [note(1, first), note(4, await listenFrozen(t))] });
+    const membership = [1, 2, 3].map((id) => ({ id, isVoter: true }));
+    const goal = { membership, method: 'restarts' } as const;
+    const target = { key: 'back', goal, isStale: () => Promise.resolve(false) };
+    const { ending, explanation } = await run(undefined, { target });
+    t.expect([ending, explanation.join()]).toEqual([
+      'done',
+      'Server 4 may be hung. Kill its process, or it may return as a stray.',
+    ]);
   });
 
   it('names the process of a command that hangs', async (t) => {
