@@ -81,8 +81,11 @@ export async function readZnodes(
   );
 }
 
-/** The revision of a znode that the plan was based on. */
-export type PlannedZnode = { readonly path: ZPath } & Pick<ZnodeStat, 'czxid' | 'version'>;
+/** The revision of a znode's value and ACL that the plan was based on. */
+export type PlannedZnode = { readonly path: ZPath } & Pick<
+  ZnodeStat,
+  'czxid' | 'version' | 'aversion'
+>;
 
 export interface JournalOptions {
   readonly client: ZkReader;
@@ -101,40 +104,56 @@ export async function journalDeletes<T extends PlannedZnode>(
   batch: readonly T[],
   { client, rateLimiter, undo, modeOf: mode = (_, stat) => modeOf(stat) }: JournalOptions,
 ): Promise<{ readonly present: T[]; readonly unjournaled: number }> {
-  // Fetch the values even if they aren't needed: getData is the only batched read that returns
-  // stats.
-  const states = await readZnodes(
-    client,
-    rateLimiter,
-    batch.map(({ path }) => path),
-  );
-  const present = batch.filter((znode, index) => {
-    const current = states[index];
-    if (current) assertUnchanged(znode, current.stat);
-    return current !== undefined;
-  });
+  // The ACLs take longest, so they come first. An unchanged `aversion` then proves them current.
+  const acls = undo
+    ? await rateLimiter.map(batch, ({ path }) => readAcl(client, path), 'read')
+    : [];
+  const states = await readUnchanged(client, rateLimiter, batch);
+  const present = batch.filter((_, index) => states[index]);
   if (!undo) return { present, unjournaled: 0 };
-  const readable = batch.flatMap(({ path }, index) => {
-    const { data, stat } = states[index] ?? {};
-    return data && stat ? [{ path, data, stat }] : [];
-  });
-  const acls = await rateLimiter.map(readable, ({ path }) => readAcl(client, path), 'read');
   const recorded = await Promise.all(
-    readable.map((znode, index) =>
-      undo.recordBefore({ ...znode, acl: acls[index], mode: mode(znode.path, znode.stat) }),
-    ),
+    batch.flatMap(({ path }, index) => {
+      const state = states[index];
+      if (!state) return [];
+      const { data, stat } = state;
+      return data
+        ? undo.recordBefore({ path, data, stat, acl: acls[index], mode: mode(path, stat) })
+        : undo.recordUnsaved(path);
+    }),
   );
   if (recorded.includes(false)) throw new UnexpectedState({ reason: 'undoFull' });
-  return { present, unjournaled: present.length - readable.length };
+  return { present, unjournaled: states.filter((state) => state && !state.data).length };
+}
+
+/**
+ * Like `readZnodes`, for planned znodes. A transaction can't check a czxid or an ACL version, so
+ * call this as late as possible before a write. It fetches the values even if they aren't needed:
+ * getData is the only batched read that returns stats.
+ * @throws `UnexpectedState` if a znode was re-created, or its value or ACL has changed
+ */
+export async function readUnchanged(
+  client: ZkReader,
+  rateLimiter: RateLimiter,
+  znodes: readonly PlannedZnode[],
+): Promise<(ZnodeState | undefined)[]> {
+  const paths = znodes.map(({ path }) => path);
+  const states = await readZnodes(client, rateLimiter, paths);
+  for (const [index, znode] of znodes.entries()) {
+    const state = states[index];
+    if (state) assertUnchanged(znode, state.stat);
+  }
+  return states;
 }
 
 /** Throws `UnexpectedState` if the znode was changed or re-created since it was planned. */
 export function assertUnchanged(
-  { path, czxid, version }: PlannedZnode,
+  { path, czxid, version, aversion }: PlannedZnode,
   current: ZnodeStat | undefined,
 ): void {
   if (current?.czxid !== czxid) throw new UnexpectedState({ reason: 'recreated', path });
-  if (current.version !== version) throw new UnexpectedState({ reason: 'changed', path });
+  if (current.version !== version || current.aversion !== aversion) {
+    throw new UnexpectedState({ reason: 'changed', path });
+  }
 }
 
 async function readData(

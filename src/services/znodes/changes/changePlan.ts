@@ -5,7 +5,7 @@ import type { ZkReader } from '../../../zk/api/client';
 import type { Writer } from '../../../zk/api/writer';
 import type { LostOriginal } from '../subtree/difference';
 import type { ChangeKind, ZnodeMode, Revision, CreatedModes, UndoStore } from '../undo/journal';
-import type { JournalOptions } from './beforeImages';
+import type { JournalOptions, PlannedZnode } from './beforeImages';
 import type { Stop } from './stop';
 
 type Acl = readonly AclEntry[];
@@ -27,7 +27,7 @@ export interface PlannedCreate {
 /** A change to a znode's value, ACL or both, conditional on its `expected` versions. */
 export interface PlannedUpdate {
   readonly path: ZPath;
-  readonly expected: Pick<ZnodeStat, 'czxid' | 'version' | 'aversion'>;
+  readonly expected: Pick<ZnodeStat, 'czxid' | 'version' | 'aversion' | 'dataLength'>;
   readonly data?: Uint8Array | undefined;
   readonly acl?: readonly AclEntry[] | undefined;
   /**
@@ -41,8 +41,8 @@ export interface PlannedUpdate {
   readonly interimAcl?: readonly AclEntry[] | undefined;
 }
 
-export interface PlannedDelete extends Pick<ZnodeStat, 'czxid' | 'version' | 'dataLength'> {
-  readonly path: ZPath;
+export interface PlannedDelete extends PlannedZnode {
+  readonly dataLength: number;
 }
 
 /** The writes to apply on one connection, in no particular order. */
@@ -134,7 +134,7 @@ export interface UpdateDraft
   extends
     Omit<PlannedUpdate, 'interimAcl' | 'order'>,
     Pick<CreateDraft, 'streamedBytes' | 'lostOriginals'> {
-  readonly expected: PlannedUpdate['expected'] & Pick<ZnodeStat, 'ephemeralOwner' | 'dataLength'>;
+  readonly expected: PlannedUpdate['expected'] & Pick<ZnodeStat, 'ephemeralOwner'>;
   /** The ACL that protects the new value where it comes from, if any. Possibly masked. */
   readonly sourceAcl?: Acl | undefined;
   /** The znode's ACL now, possibly masked. Required if `acl` or `sourceAcl` is set. */

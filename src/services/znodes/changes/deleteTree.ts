@@ -38,7 +38,7 @@ export interface Deletable extends Partial<Pick<SubtreeScan, 'obstacles'>> {
 
 /**
  * Deletes exactly the scanned znodes, deepest level first, in small transactions. Each znode
- * is read again just before its deletion, and its czxid and version must match the scan. The first
+ * is read again just before its deletion, and its czxid and versions must match the scan. The first
  * conflict stops the run. The counts are exact: transactions are atomic, and after a connection
  * loss the server is queried for the result. Never rejects.
  */

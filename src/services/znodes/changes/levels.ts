@@ -30,8 +30,8 @@ export function draftDeletes(znodes: readonly DeleteCandidate[]): {
     }
     const parent = parentPath(path);
     if (parent !== undefined) deletedChildren.set(parent, (deletedChildren.get(parent) ?? 0) + 1);
-    const { czxid, version, dataLength, ephemeralOwner } = stat;
-    deletes.push({ ...draft, czxid, version, dataLength, ephemeralOwner });
+    const { czxid, version, aversion, dataLength, ephemeralOwner } = stat;
+    deletes.push({ ...draft, czxid, version, aversion, dataLength, ephemeralOwner });
   }
   return { deletes, refused };
 }

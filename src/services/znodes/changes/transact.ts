@@ -10,7 +10,7 @@ import {
   isOutcomeUnknown,
   modeOf,
 } from '../undo/journal';
-import type { PlannedZnode } from './beforeImages';
+import { isOneBatch, readUnchanged, splitIntoBatches, type PlannedZnode } from './beforeImages';
 import type { ApplyOptions, ChangeSet, PlannedCreate, PlannedUpdate } from './changePlan';
 import { groupByDepth } from './levels';
 import { toStop, UnexpectedState, type Stop } from './stop';
@@ -37,13 +37,18 @@ export async function transact(
   unchanged: readonly PlannedZnode[] = [],
 ): Promise<RequestOutcome> {
   const { creates, updates, deletes } = changes;
-  const { rateLimiter, undo, signal } = options;
+  const { client, rateLimiter, undo, signal } = options;
   const steps = toTransactionSteps(changes, unchanged);
   let stop: Stop | undefined;
   try {
     for (const planned of updates) await journalUpdate(planned, options);
     const recorded = await journalCreates(creates, PENDING_CZXID, options);
     if (recorded.includes(false)) throw new UnexpectedState({ reason: 'undoFull' });
+    const existing = [...updates.map(({ path, expected }) => ({ ...expected, path })), ...deletes];
+    // Journaling many batches takes long enough for the first checks to go stale.
+    for (const batch of isOneBatch(existing) ? [] : splitIntoBatches(existing)) {
+      await readUnchanged(client, rateLimiter, batch);
+    }
     signal?.throwIfAborted();
     const results = await rateLimiter.run(() => write(steps, options), 'write', steps.length);
     stop = findReplaced(steps, results, updates);

@@ -100,6 +100,8 @@ export interface UndoWriter {
   recordBefore(znode: BeforeImage): Promise<boolean>;
   /** Like `recordBefore`, for the state that the write produces. */
   recordAfter(znode: AfterImage): Promise<boolean>;
+  /** Like `recordBefore`, for a znode that is deleted although its value is unreadable. */
+  recordUnsaved(path: ZPath): Promise<boolean>;
   /** Drops the images of a znode whose write was not applied after all. */
   retract(path: ZPath): Promise<void>;
   /** Marks the entry as complete and closes it. It can be undone from then on. */
@@ -152,6 +154,8 @@ export interface UndoEntry extends JournaledChange {
 export interface UndoRecord extends UndoEntry {
   readonly beforeImages: readonly BeforeImage[];
   readonly afterImages: readonly AfterImage[];
+  /** See `UndoWriter.recordUnsaved`. */
+  readonly unsaved?: readonly ZPath[];
 }
 
 /** The undo journal. Never throws on a full disk or a missing or corrupt file. */

@@ -319,6 +319,10 @@ export class UndoFileWriter implements UndoWriter {
     return this.add(this.lines.formatAfter(znode));
   }
 
+  recordUnsaved(path: ZPath): Promise<boolean> {
+    return this.add(this.lines.formatUnsaved(path));
+  }
+
   async retract(path: ZPath): Promise<void> {
     await this.add(this.lines.formatRetraction(path));
   }

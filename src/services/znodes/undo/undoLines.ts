@@ -15,9 +15,9 @@ import type {
 
 /**
  * The journal file format: one JSON value per line, with short keys because there is a line per
- * znode. The header comes first, then before images (`p`), after images (`l`) and retractions (`k`)
- * in any order, then the end marker. Each ACL is written once on its own line, and znodes refer to
- * it by index.
+ * znode. The header comes first, then before images (`p`), after images (`l`), unsaved znodes (`u`)
+ * and retractions (`k`) in any order, then the end marker. Each ACL is written once on its own line,
+ * and znodes refer to it by index.
  */
 const FORMAT = 2;
 
@@ -83,6 +83,10 @@ export class LineWriter {
     });
   }
 
+  formatUnsaved(path: ZPath): string {
+    return formatLine({ u: path });
+  }
+
   formatRetraction(path: ZPath): string {
     return formatLine({ k: path });
   }
@@ -91,6 +95,7 @@ export class LineWriter {
 export interface Lines {
   readonly beforeImages: BeforeImage[];
   readonly afterImages: AfterImage[];
+  readonly unsaved: ZPath[];
   readonly isComplete: boolean;
 }
 
@@ -102,6 +107,7 @@ export function parseUndoLines(lines: readonly string[]): Lines | undefined {
   const acls: AclEntry[][] = [];
   const beforeImages = new Map<ZPath, BeforeImage>();
   const afterImages = new Map<ZPath, AfterImage>();
+  const unsaved = new Set<ZPath>();
   let isComplete = false;
   for (const [index, text] of lines.entries()) {
     if (text === '') continue;
@@ -113,12 +119,14 @@ export function parseUndoLines(lines: readonly string[]): Lines | undefined {
     if ('acl' in value) acls.push(value['acl'] as AclEntry[]);
     else if ('end' in value) isComplete = true;
     else {
-      const path = parsePathField(value['p'] ?? value['l'] ?? value['k']);
+      const path = parsePathField(value['p'] ?? value['l'] ?? value['u'] ?? value['k']);
       if (path === undefined) return undefined;
       if ('k' in value) {
         beforeImages.delete(path);
         afterImages.delete(path);
-      } else if ('l' in value) afterImages.set(path, parseAfterImage(path, value));
+        unsaved.delete(path);
+      } else if ('u' in value) unsaved.add(path);
+      else if ('l' in value) afterImages.set(path, parseAfterImage(path, value));
       else {
         const znode = parseBeforeImage(path, value, acls);
         if (!znode) return undefined;
@@ -129,6 +137,7 @@ export function parseUndoLines(lines: readonly string[]): Lines | undefined {
   return {
     beforeImages: [...beforeImages.values()],
     afterImages: [...afterImages.values()],
+    unsaved: [...unsaved],
     isComplete,
   };
 }

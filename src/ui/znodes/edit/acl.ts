@@ -189,17 +189,14 @@ function previewLines({ acl, keepsOtherEntries }: AclChange, scan: AclScan): str
     keepsOtherEntries
       ? l10n.t('Each znode keeps its other entries.')
       : l10n.t('New list: {0}', displayName(formatAcl(acl), 120)),
-    l10n.t(
-      '{0} znodes, {1} with a different list',
-      formatCount(znodes),
-      formatCount(plan.updates.length + denied.length),
-    ),
   ];
+  const settled = znodes - plan.updates.length - denied.length;
+  if (settled > 0) lines.push(l10n.t('No change needed: {0}.', countZnodes(settled)));
   if (denied.length > 0) {
     const some = denied.slice(0, MAX_PATHS).map((path) => displayName(path, 60));
     const more = denied.length > some.length ? '…' : '';
     lines.push(
-      l10n.t('{0} cannot be changed: {1}', formatCount(denied.length), some.join(', ') + more),
+      l10n.t('{0} more cannot be changed: {1}', formatCount(denied.length), some.join(', ') + more),
     );
   }
   if (unlistable.length > 0) {

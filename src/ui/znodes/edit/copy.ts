@@ -4,7 +4,7 @@ import { isProblems } from '../../../domain/common/problem';
 import { displayName, summarizePaths } from '../../../domain/znodes/displayName';
 import { baseName, childPath, parentPath, ROOT, type ZPath } from '../../../domain/znodes/path';
 import { validateZnodeName } from '../../../domain/znodes/pathProblemText';
-import { countZnodes, describeRefusals } from '../../../services/znodes/changes/changeText';
+import { countZnodes } from '../../../services/znodes/changes/changeText';
 import { listCopyChanges } from '../../../services/znodes/changes/plans/copyChanges';
 import {
   planCopy,
@@ -15,6 +15,7 @@ import {
   type CopyEndpoints,
   type CopyVerb,
   describeCopyOutcome,
+  describeCopyRefusals,
   formatQuestion,
   previewCopy,
 } from '../../../services/znodes/changes/plans/copyText';
@@ -156,9 +157,12 @@ async function confirmAndApply(
   const paths = isFromElsewhere ? [plan.target, plan.target] : changes.paths;
   const review = await flow.review({ ...changes, paths, isFromElsewhere });
   const { refused } = review.changes;
+  const refusals = describeCopyRefusals(plan, refused);
   // A partial move would split the subtree between two places.
   if (refused.length > 0 && (isMove || review.count === 0)) {
-    throw new UserError([l10n.t('Nothing was changed.'), ...describeRefusals(refused)].join(' '));
+    const error = new UserError([l10n.t('Nothing was changed.'), ...refusals].join(' '));
+    const isDenied = refused.some(({ why }) => why === 'unknown' || why === 'noAcl');
+    throw Object.assign(error, isDenied && { connectionId: from.id }); // for the Sign In button
   }
   const details = previewCopy(plan, conflicts);
   if (!review.isJournaled && isMove && !plan.isOneTransaction) {
@@ -176,9 +180,7 @@ async function confirmAndApply(
   const { outcome } = result;
   flow.report(result, {
     severity: outcome.stop || refused.length > 0 ? 'warning' : 'info',
-    message: [describeCopyOutcome(verb, endpoints, outcome), ...describeRefusals(refused)].join(
-      ' ',
-    ),
+    message: [describeCopyOutcome(verb, endpoints, outcome), ...refusals].join(' '),
   });
   if (isMove && !outcome.stop) await context.follow(flow.session.id, plan.source, plan.target);
   return !outcome.stop;
@@ -274,7 +276,7 @@ async function askAboutExisting(
       differing === 0
         ? l10n.t('Nothing is overwritten. Missing znodes are added.')
         : l10n.t(
-            'Existing znodes with different data: {0}; with the same data: {1}. All others are left unchanged.',
+            'Existing znodes with different data: {0}; with the same data: {1}. Overwrite gives them the source’s data. Skipped znodes stay as they are in both places.',
             countZnodes(differing),
             countZnodes(existing.size - differing),
           ),

@@ -4,10 +4,12 @@ import type { ZkReader } from '../../../../zk/api/client';
 import { isSameData } from '../../../../zk/wire/nullData';
 import { rebasePath } from '../../subtree/copyPaths';
 import { modeOf, type ZnodeMode } from '../../undo/journal';
+import { readAccessGain } from '../aclRules';
 import {
   assertUnchanged,
   forEachBatch,
   type PlannedZnode,
+  readUnchanged,
   readZnodes,
   splitIntoBatches,
 } from '../beforeImages';
@@ -30,7 +32,7 @@ import { deleteTree } from '../deleteTree';
 import { groupByDepth } from '../levels';
 import type { ScannedZnode } from '../scan';
 import { type Stop, type StopReason, toStop, UnexpectedState } from '../stop';
-import type { CopyPlan } from './copyPlan';
+import type { CopyPlan, ExistingZnode } from './copyPlan';
 
 /** Values are read from the source while they are copied, so drafts hold none. */
 const STREAMED = new Uint8Array(0);
@@ -55,6 +57,7 @@ export function listCopyChanges(copy: CopyPlan, source: CopySource): ChangePlan<
       nextSequence,
       czxid,
       version,
+      aversion,
       dataLength,
       ephemeralOwner,
     } = znode;
@@ -65,7 +68,9 @@ export function listCopyChanges(copy: CopyPlan, source: CopySource): ChangePlan<
     if (znode.loss === 'unreadable') refused.push({ path: at, why: 'unknown' });
     else if (!existing) {
       creates.push({ path: at, ...value, mode: PERSISTENT, sourceAcl, nextSequence });
-    } else if (!existing.isEqual && source.conflicts === 'overwrite') {
+    } else if (
+      existing.isEqual ? losesProtection(copy, znode, existing) : source.conflicts === 'overwrite'
+    ) {
       const journaledBytes = existing.dataLength + dataLength;
       const currentAcl = existing.acl;
       updates.push({
@@ -82,6 +87,7 @@ export function listCopyChanges(copy: CopyPlan, source: CopySource): ChangePlan<
         path,
         czxid,
         version,
+        aversion,
         dataLength,
         ephemeralOwner,
         acl: sourceAcl,
@@ -102,6 +108,15 @@ export function listCopyChanges(copy: CopyPlan, source: CopySource): ChangePlan<
         : (await source.from.getData(rebasePath(path, copy.target, copy.source))).data,
     apply: (changes, options) => copyTree(copy, changes, { ...options, ...source }),
   };
+}
+
+/**
+ * Whether a move would leave a value only in a znode that more clients can read, as when its source
+ * was restricted after it was copied. It is then rewritten, so that the pipeline's access rules apply.
+ */
+function losesProtection({ kind }: CopyPlan, source: ScannedZnode, target: ExistingZnode): boolean {
+  const { anonymous, users } = readAccessGain(source.acl, target.acl);
+  return kind === 'move' && (anonymous | users) !== 0;
 }
 
 export interface CopySource {
@@ -248,7 +263,6 @@ class CopyRun {
       const { data, stat } = states[index] ?? {};
       assertUnchanged(znode, stat);
       if (!data || !stat) throw new UnexpectedState({ reason: 'noPermission', path });
-      if (stat.aversion !== znode.aversion) throw new UnexpectedState({ reason: 'changed', path });
       if (create) creates.push({ ...create, data, mode: sourceMode?.(path, stat) ?? modeOf(stat) });
       else if (update) updates.push({ ...update, data });
       else if (there) equal.push({ ...there, path: at });
@@ -278,10 +292,9 @@ class CopyRun {
     const copied = counts.created + counts.updated;
     const levels = groupByDepth(this.changes.deletes);
     await this.forEachBatch(levels, async (batch) => {
-      const paths = batch.map(({ path }) => path);
-      const copies = paths.map((path) => rebasePath(path, plan.source, plan.target));
+      const copies = batch.map(({ path }) => rebasePath(path, plan.source, plan.target));
       const [originals, there] = [
-        await readZnodes(from, rateLimiter, paths),
+        await readUnchanged(from, rateLimiter, batch),
         await readZnodes(client, rateLimiter, copies),
       ];
       const mismatch = copies.find((_, index) => {

@@ -1,7 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { formatCount } from '../../../../domain/common/numbers';
-import { displayName } from '../../../../domain/znodes/displayName';
-import { countZnodes, describeStop } from '../changeText';
+import { displayName, summarizePaths } from '../../../../domain/znodes/displayName';
+import { rebasePath } from '../../subtree/copyPaths';
+import type { Refusal } from '../changePlan';
+import { countZnodes, describeRefusals, describeStop } from '../changeText';
 import type { CopyOutcome } from './copyChanges';
 import type { CopyPlan } from './copyPlan';
 import { describeSize } from './deletePlan';
@@ -77,6 +79,24 @@ export function previewCopy(plan: CopyPlan, conflicts: 'skip' | 'overwrite'): st
   return lines;
 }
 
+/** Explains refusals by the znode that is at fault. Most targets don't exist yet. */
+export function describeCopyRefusals(plan: CopyPlan, refused: readonly Refusal[]): string[] {
+  const causes = refused
+    .filter(({ why }) => why !== 'noParent') // the parent's own refusal says why
+    .map(({ path, why }) =>
+      why === 'exposed' || plan.missing.includes(path)
+        ? { path, why }
+        : { path: rebasePath(path, plan.target, plan.source), why },
+    );
+  const unreadable = causes.flatMap(({ path, why }) => (why === 'unknown' ? [path] : []));
+  return [
+    ...(unreadable.length > 0
+      ? [l10n.t('No permission to read {0}.', summarizePaths(unreadable))]
+      : []),
+    ...describeRefusals(causes.filter(({ why }) => why !== 'unknown')),
+  ];
+}
+
 /** Summarizes the result of a copy or move, with exact counts. */
 export function describeCopyOutcome(
   verb: CopyVerb,
@@ -110,7 +130,14 @@ export function describeCopyOutcome(
     );
   }
   if (outcome.isUnknown) sentences.push(l10n.t('The last request may or may not have succeeded.'));
-  if (skipped > 0) sentences.push(l10n.t('Skipped: {0}.', formatCount(skipped)));
+  if (skipped > 0) {
+    const count = formatCount(skipped);
+    sentences.push(
+      isMove
+        ? l10n.t('Skipped and still in the source: {0}.', count)
+        : l10n.t('Skipped: {0}.', count),
+    );
+  }
   return sentences.join(' ');
 }
 

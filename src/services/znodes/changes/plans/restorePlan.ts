@@ -18,7 +18,10 @@ export interface RestorePlan extends ChangePlan {
   readonly settled: number;
 }
 
-type RecordedChange = Pick<UndoRecord, 'kind' | 'paths' | 'beforeImages' | 'afterImages'>;
+type RecordedChange = Pick<
+  UndoRecord,
+  'kind' | 'paths' | 'beforeImages' | 'afterImages' | 'unsaved'
+>;
 
 /**
  * Plans the undo of a journaled change. Reads each affected znode and passes it to `decideUndo`. A
@@ -195,21 +198,19 @@ function findMoveSource(
 }
 
 /**
- * Finds the requested znodes that are missing from the journal, because they were unreadable or the
+ * Finds the znodes that are missing from the journal, because they were unreadable or the
  * change was too large.
  */
 async function findUnjournaled(
   client: ZkReader,
-  { kind, paths, beforeImages, afterImages }: RecordedChange,
+  { kind, paths, beforeImages, afterImages, unsaved = [] }: RecordedChange,
   rateLimiter: RateLimiter,
 ): Promise<Refusal[]> {
   const refuse = (path: ZPath): Refusal => ({ path, why: 'unjournaled' });
-  if (kind !== 'delete') {
-    const isEmpty = beforeImages.length + afterImages.length === 0;
-    return isEmpty ? paths.map(refuse) : [];
-  }
+  if (kind !== 'delete' && beforeImages.length + afterImages.length === 0) return paths.map(refuse);
   const journaled = new Set(beforeImages.map(({ path }) => path));
-  const others = paths.filter((path) => !journaled.has(path));
+  const deleted = new Set([...(kind === 'delete' ? paths : []), ...unsaved]);
+  const others = [...deleted].filter((path) => !journaled.has(path));
   const present = await rateLimiter.map(others, (path) => readPresence(client, path), 'read');
   // A znode that still exists needs no restoring.
   return others.filter((_, index) => !present[index]).map(refuse);

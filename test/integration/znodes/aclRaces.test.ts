@@ -1,0 +1,133 @@
+import { afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import { OPEN_ACL } from '../../../src/domain/znodes/acl';
+import { listCopyChanges } from '../../../src/services/znodes/changes/plans/copyChanges';
+import { describeCopyRefusals } from '../../../src/services/znodes/changes/plans/copyText';
+import { planDelete } from '../../../src/services/znodes/changes/plans/deletePlan';
+import { ZNODES_PER_BATCH } from '../../../src/services/znodes/changes/requestSize';
+import type { ZkClient } from '../../../src/zk/api/client';
+import { emptyServer } from '../emptyServer';
+import { bytes, closeAll, connected, path } from '../engineSupport';
+import { ANN, BOB, LOGIN, parseAcl } from './changeScene';
+import { planAndRun, planOrThrow, run } from './editCopySupport';
+import { Editing } from './editSupport';
+
+/* Another client changes an ACL during a long write, which no version check on the server notices. */
+
+let address: string;
+let editing: Editing;
+let other: ZkClient;
+let count = 0;
+let from: string;
+let to: string;
+/** Runs once, before our next request that matches. */
+let interruption: { readonly when: RegExp; readonly act: () => Promise<unknown> } | undefined;
+
+beforeAll(async () => {
+  address = (await emptyServer()).connectString;
+});
+beforeEach(async () => {
+  [from, to] = [`/from${count}`, `/to${count++}`];
+  other = (await connected(address)).client;
+  const credentials = [{ scheme: 'digest', auth: bytes(LOGIN) }];
+  const { client } = await connected(address, { credentials });
+  const interrupt = async (request: string): Promise<void> => {
+    if (!interruption?.when.test(request)) return;
+    const { act } = interruption;
+    interruption = undefined;
+    await act();
+  };
+  const hooks: Partial<ZkClient> = {
+    getAcl: (at) => interrupt(`getAcl ${at}`).then(() => client.getAcl(at)),
+    transaction: (steps) =>
+      interrupt(steps.map((step) => `${step.type} ${step.path}`).join('\n')).then(() =>
+        client.transaction(steps),
+      ),
+  };
+  editing = new Editing(Object.assign(Object.create(client) as ZkClient, hooks));
+  await editing.create(from, `${from}/a=secret`, `${from}/b`, `${from}/b/leaf1`, `${from}/b/leaf2`);
+});
+afterEach(async () => {
+  editing.dispose();
+  await closeAll();
+});
+
+const restrict = (at: string, user: string) =>
+  other.setAcl(path(at), parseAcl([`${user}:cdrwa`]), -1);
+const exists = async (at: string) =>
+  (await other.getChildren(path(at.slice(0, -2)))).names.includes(at.slice(-1));
+
+/** Starts a move in steps, and calls `act` once `a` has been copied. */
+async function moveInSteps(act: () => Promise<unknown>) {
+  const plan = await planOrThrow(editing, 'move', from, to);
+  interruption = { when: /create .*leaf/, act };
+  return run(editing, { ...plan, isOneTransaction: false });
+}
+
+test.each([
+  ['unreadable', BOB],
+  ['private', ANN],
+])('a deletion stops at a znode that has become %s', async (_, user) => {
+  const plan = planDelete(await editing.scan(from));
+  interruption = { when: /delete .*leaf/, act: () => restrict(`${from}/a`, user) };
+  expect((await editing.apply(plan)).stop?.path).toBe(`${from}/a`);
+  expect(await exists(`${from}/a`)).toBe(true);
+});
+
+test('an undo names a descendant that was deleted without a copy', async () => {
+  await other.setAcl(path(`${from}/a`), parseAcl(['world:anyone:cdwa']), -1);
+  await editing.apply(planDelete(await editing.scan(from)));
+  expect((await editing.plan()).refused).toEqual([{ path: `${from}/a`, why: 'unjournaled' }]);
+});
+
+test('an undo keeps a copy that is restricted while it runs', async () => {
+  await planAndRun(editing, 'copy', from, to);
+  interruption = { when: /delete .*leaf/, act: () => restrict(`${to}/a`, ANN) };
+  const { stop } = await editing.restore(await editing.plan());
+  expect(stop).toEqual({ reason: 'changed', path: `${to}/a` });
+});
+
+test('a move keeps a source that is restricted after it was copied, even if repeated', async () => {
+  const outcome = await moveInSteps(() => restrict(`${from}/a`, ANN));
+  expect(outcome).toMatchObject({ deleted: 0, stop: { reason: 'changed', path: `${from}/a` } });
+  const plan = await planOrThrow(editing, 'move', from, to);
+  const again = listCopyChanges(plan, { from: editing.client, conflicts: 'skip' });
+  const { changes } = await editing.review(again);
+  expect(changes.refused).toEqual([{ path: `${to}/a`, why: 'exposed' }]);
+  await editing.apply(again);
+  expect(await exists(`${from}/a`)).toBe(true);
+});
+
+test('a repeated move names the source that has become unreadable', async () => {
+  await moveInSteps(() => other.setAcl(path(`${from}/a`), parseAcl(['world:anyone:a']), -1));
+  const plan = await planOrThrow(editing, 'move', from, to);
+  const { refused } = listCopyChanges(plan, { from: editing.client, conflicts: 'skip' });
+  expect(describeCopyRefusals(plan, refused)).toEqual([`No permission to read ${from}/a.`]);
+});
+
+test('a move names a source that is set after it was copied, and skipping keeps its value', async () => {
+  const { stop } = await moveInSteps(() => other.setData(path(`${from}/a`), bytes('newer'), -1));
+  expect(stop).toEqual({ reason: 'changed', path: `${from}/a` });
+  await planAndRun(editing, 'move', from, to, { conflicts: 'skip' });
+  expect(await editing.tree(from)).toEqual([`${from}=`, `${from}/a=newer`]);
+});
+
+test.each(['move', 'copy'] as const)(
+  'a %s in one large transaction stops if an ACL changes while it is journaled',
+  async (kind) => {
+    const leaves = Array.from({ length: ZNODES_PER_BATCH }, (_, index) => `/b/n${index}`);
+    await editing.create(...leaves.map((leaf) => `${from}${leaf}=new`));
+    const isMove = kind === 'move';
+    if (!isMove) {
+      await editing.create(to, `${to}/a`, `${to}/b`, ...leaves.map((leaf) => to + leaf));
+    }
+    const plan = await planOrThrow(editing, kind, from, to);
+    const changed = path(`${isMove ? from : to}/a`);
+    const when = new RegExp(`getAcl .*/n${ZNODES_PER_BATCH - 1}$`);
+    interruption = { when, act: () => other.setAcl(changed, OPEN_ACL, -1) };
+    expect(await run(editing, plan, { conflicts: 'overwrite' })).toMatchObject({
+      created: 0,
+      updated: 0,
+      stop: { reason: 'changed', path: changed },
+    });
+  },
+);
