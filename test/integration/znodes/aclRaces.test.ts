@@ -131,3 +131,18 @@ test.each(['move', 'copy'] as const)(
     });
   },
 );
+
+test('an undone move takes along a restriction that was added since', async () => {
+  await planAndRun(editing, 'move', from, to);
+  await restrict(`${to}/a`, ANN);
+  await editing.restore(await editing.plan());
+  expect((await editing.client.getData(path(`${from}/a`))).data).toEqual(bytes('secret'));
+  await expect(other.getData(path(`${from}/a`))).rejects.toMatchObject({ code: 'NoAuth' });
+});
+
+test('an undone move leaves a value alone that another user has made private', async () => {
+  await planAndRun(editing, 'move', from, to);
+  await restrict(`${to}/a`, BOB);
+  await editing.restore(await editing.plan());
+  expect([await exists(`${from}/a`), await exists(`${to}/a`)]).toEqual([false, true]);
+});

@@ -2,12 +2,13 @@ import { isWithin, parentPath, ROOT, type ZPath } from '../../../../domain/znode
 import { nextSequence, sameVersion } from '../../../../domain/znodes/stat';
 import type { ZkReader } from '../../../../zk/api/client';
 import { ZkError } from '../../../../zk/api/errors';
-import { HIDDEN_ACL, readAcl, readIdentities } from '../../../../zk/api/permission';
+import { HIDDEN_ACL, isMasked, readAcl, readIdentities } from '../../../../zk/api/permission';
 import { readPresence } from '../../../../zk/api/presence';
 import type { RateLimiter } from '../../../../zk/api/rateLimiter';
 import { isSameData } from '../../../../zk/wire/nullData';
 import { rebasePath } from '../../subtree/copyPaths';
 import type { AfterImage, Revision, UndoEntry, UndoRecord, UndoStore } from '../../undo/journal';
+import { readAccessGain } from '../aclRules';
 import type { ChangePlan, CreateDraft, UpdateDraft, Refusal } from '../changePlan';
 import { applyChanges } from '../changeSet';
 import { draftDeletes, groupByDepth, type DeleteCandidate } from '../levels';
@@ -99,7 +100,17 @@ export async function planRestore(
   };
   await rateLimiter.forEach(pairImages(record), planZnode, 'read');
 
-  const { reachable, orphans } = await separateOrphans(client, creates, rateLimiter);
+  const movedAcls = new Map(deleteCandidates.map(({ dependsOn, acl }) => [dependsOn, acl]));
+  // A moved znode that was restricted since goes back with that ACL, not with its old, wider one.
+  const drafts = creates.flatMap((create) => {
+    const now = movedAcls.get(create.path);
+    const gain = now && readAccessGain(now, create.sourceAcl ?? HIDDEN_ACL);
+    if (!gain || (gain.anonymous | gain.users) === 0) return [create];
+    if (!isMasked(now)) return [{ ...create, sourceAcl: now }];
+    refused.push({ path: create.path, why: 'noAcl' });
+    return [];
+  });
+  const { reachable, orphans } = await separateOrphans(client, drafts, rateLimiter);
   const { deletes, refused: notEmpty } = draftDeletes(deleteCandidates);
   return {
     kind: 'restore',
