@@ -234,9 +234,10 @@ export class RolloutTracker {
     const isSilent = server?.kind === 'unreachable';
     note.isStopped = isSilent && note.isStopped === true;
     const isGone = this.goal.gone?.includes(id) === true;
-    const isDown =
-      isSilent && (note.isStopped || isGone || (await this.driver?.isDown?.(id, this.signal)));
-    const status = readStatus(samples, id, isDown === true);
+    const isKnownDown =
+      isSilent && (isGone || (await this.driver?.isDown?.(id, this.signal)) === true);
+    const isDown = isKnownDown || note.isStopped;
+    const status = readStatus(samples, id, isDown);
     const { pending } = this;
     if (pending?.step.id === id) {
       this.noteSentList();
@@ -257,7 +258,8 @@ export class RolloutTracker {
     const isStale = isWanted && ((await this.readIsStale(id)) ?? note.isRestarted !== true);
     if (note.sentList && isSameList(note.list, note.sentList)) note.sentList = undefined;
     const { list, sentList } = note;
-    const hang = isSilent && !isDown && server.failure === 'timeout' && { mayBeHung: true };
+    // A stop command that succeeds may have only frozen the process.
+    const hang = isSilent && !isKnownDown && server.failure === 'timeout' && { mayBeHung: true };
     return { id, label: this.observer.labelOf(id), status, ...hang, list, sentList, isStale };
   }
 

@@ -143,11 +143,14 @@ describe.concurrent('a rolling restart', { timeout: 60_000 }, () => {
     t.expect(explanation.join(' ')).toMatch(/Server 1: no response\..* Server 1 may be hung/);
   });
 
-  it('says to end a frozen server that an abandoned resize has started', async (t) => {
+  it.for([
+    ['an abandoned resize has started', false],
+    ['a command claims to have stopped', true],
+  ] as const)('says to end a frozen server that %s', async ([, isStopped], t) => {
     const { run, interrupt, ensemble } = await setUp(t);
     const first = Number(ensemble.servers[0].address.split(':')[1]);
     const note = (id: number, port: number) => ({ id, target: { host: '127.0.0.1', port } });
-    await interrupt({ notes: [note(1, first), note(4, await listenFrozen(t))] });
+    await interrupt({ notes: [note(1, first), { ...note(4, await listenFrozen(t)), isStopped }] });
     const membership = [1, 2, 3].map((id) => ({ id, isVoter: true }));
     const goal = { membership, method: 'restarts' } as const;
     const target = { key: 'back', goal, isStale: () => Promise.resolve(false) };
