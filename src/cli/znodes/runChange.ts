@@ -47,7 +47,7 @@ import {
   type Ensemble,
   type EnsembleValues,
 } from '../shared/ensemble';
-import { type CommandFailure, ERROR_CODES } from '../shared/failure';
+import { CodedError, type CommandFailure, ERROR_CODES } from '../shared/failure';
 import { formatChange, printError, printSummary, reported, write } from '../shared/output';
 import { progress } from '../shared/progress';
 import { undoFolder } from '../shared/stateFolder';
@@ -230,8 +230,13 @@ export async function applyChange<Outcome extends ChangeOutcome>(
   missingFlags: string,
   { client, ensemble, values }: ChangeContext,
 ): Promise<ChangeReport & { readonly outcome: Outcome; readonly changeId: string | undefined }> {
-  if (missingFlags)
-    throw new UsageError(l10n.t('nothing was changed; to accept this, add {0}', missingFlags));
+  if (missingFlags) {
+    const message = l10n.t('nothing was changed; to accept this, add {0}', missingFlags);
+    // Scripts get the same code whether we predict the denial or the server sends it.
+    const isDenied = review.consents.includes('denied') && !values.force;
+    const path = review.plan.paths.at(-1);
+    throw isDenied ? new CodedError({ code: 'noAuth', path }, message) : new UsageError(message);
+  }
   await confirmChange({ ...values, client, ensemble });
   const { kind, outcome, journalId, recreated } = await commit(review, {
     client,
@@ -310,6 +315,7 @@ async function commit<Outcome extends ChangeOutcome>(
 
 /** Scripts cannot show dialogs, so a flag grants each consent. */
 const CONSENT_FLAGS = {
+  denied: 'force',
   hazard: 'force',
   unverifiedDelete: 'force',
   aclOpened: 'force',

@@ -146,3 +146,27 @@ test('an undone move leaves a value alone that another user has made private', a
   await editing.restore(await editing.plan());
   expect([await exists(`${from}/a`), await exists(`${to}/a`)]).toEqual([false, true]);
 });
+
+test.each([true, false])(
+  'a copy takes the current value of its source (one transaction: %s)',
+  async (isOneTransaction) => {
+    const plan = await planOrThrow(editing, 'copy', from, to);
+    await other.setData(path(`${from}/a`), bytes('newer'), -1);
+    expect((await run(editing, { ...plan, isOneTransaction })).stop).toBeUndefined();
+    expect(await editing.tree(to)).toContain(`${to}/a=newer`);
+  },
+);
+
+test('a copy stops at a source that is restricted after the scan', async () => {
+  const plan = await planOrThrow(editing, 'copy', from, to);
+  await restrict(`${from}/a`, ANN);
+  expect((await run(editing, plan)).stop).toEqual({ reason: 'changed', path: `${from}/a` });
+});
+
+test('a copy stops at a changed value that a guard has read', async () => {
+  const plan = await planOrThrow(editing, 'copy', from, to);
+  const changes = listCopyChanges(plan, { from: editing.client, conflicts: 'skip' });
+  await changes.readNewData?.(path(`${to}/a`));
+  await other.setData(path(`${from}/a`), bytes('newer'), -1);
+  expect((await editing.apply(changes)).stop).toEqual({ reason: 'changed', path: `${from}/a` });
+});

@@ -240,7 +240,7 @@ describe('zkw import', () => {
       '--force',
       '--apply',
     );
-    expect([code, stderr]).toEqual([0, expect.not.stringMatching(/Undo cannot|will stop/)]);
+    expect([code, stderr]).toEqual([0, expect.not.stringMatching(/Undo cannot|have permission/)]);
     expect(await scene.read()).toEqual({
       '': '',
       '/opened': '',
@@ -258,7 +258,7 @@ describe('zkw import', () => {
       '--overwrite',
       '--delete',
     );
-    expect(stderr).toContain(`permission to delete children of ${scene.target},`);
+    expect(stderr).toContain(`permission to delete children of ${scene.target}.`);
     expect(stderr).toContain(`Undo cannot revert ${scene.target}/a`);
   });
 

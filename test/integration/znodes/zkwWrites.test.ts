@@ -239,7 +239,7 @@ describe('zkw rm', () => {
   it('prints the counts and the change ID when it stops midway', async () => {
     await kazoo.create('/midway/kept/deep/gone', '', { makepath: true });
     await kazoo.setAcl('/midway', [{ scheme: 'world', id: 'anyone', perms: 'r' }]);
-    expect(await run('rm', '-r', '/midway')).toEqual(
+    expect(await run('rm', '-r', '/midway', '--force')).toEqual(
       failure(1, /Not applied: 2\.\n.*deleted 2; change \w+\n$/),
     );
   });

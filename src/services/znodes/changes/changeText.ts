@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { assertNever } from '../../../base/assert';
 import { formatCount } from '../../../domain/common/numbers';
 import { displayName, summarizePaths } from '../../../domain/znodes/displayName';
-import type { ZPath } from '../../../domain/znodes/path';
+import { parentPath, type ZPath } from '../../../domain/znodes/path';
 import { describeTooLarge, describeWriteError } from '../../../zk/api/errorText';
 import type { ApplyOutcome, Refusal } from './changePlan';
 import type { Stop } from './stop';
@@ -47,10 +47,7 @@ function describeRefusal(name: string, why: Refusal['why']): string {
     case 'noParent':
       return l10n.t('{0}: its parent is missing.', name);
     case 'noAcl':
-      return l10n.t(
-        '{0}: part of its ACL is hidden. Sign in to restrict it to your user, or use an export with password hashes.',
-        name,
-      );
+      return l10n.t('{0}: part of its ACL is hidden. Sign in to restrict it to your user.', name);
     case 'exposed':
       return l10n.t(
         '{0}: the new value is protected, but this znode can be read without credentials. Restrict its ACL first.',
@@ -83,8 +80,10 @@ export function describeRecreated(paths: readonly ZPath[]): string[] {
   return [l10n.t('A running client has already created {0} again.', summarizePaths(paths))];
 }
 
+const nameParent = (path: ZPath): string => displayName(parentPath(path) ?? path);
+
 /** Explains why a bulk change stopped early, as a clause for use in a sentence. */
-export function describeStop({ reason, path, error }: Stop): string {
+export function describeStop({ reason, path, error, parentDenies }: Stop): string {
   const name = path === undefined ? l10n.t('a znode') : displayName(path);
   switch (reason) {
     case 'canceled':
@@ -112,7 +111,10 @@ export function describeStop({ reason, path, error }: Stop): string {
         name,
       );
     case 'noPermission':
-      return l10n.t('no permission for {0}', name);
+      if (!parentDenies || !path) return l10n.t('no permission for {0}', name);
+      return parentDenies === 'create'
+        ? l10n.t('no permission to create children under {0}', nameParent(path))
+        : l10n.t('no permission to delete children of {0}', nameParent(path));
     case 'readOnly':
       return l10n.t('this connection is read-only');
     case 'quota':

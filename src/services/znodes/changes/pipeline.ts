@@ -15,6 +15,7 @@ import { resolvePlan, type ResolvedChanges } from './resolvePlan';
 import {
   findUndoLimits,
   findWarnings,
+  isDenial,
   type UndoLimit,
   type WarningKind,
   type Warnings,
@@ -218,6 +219,7 @@ function findLockouts({ updates, who }: ResolvedChanges): PermissionLoss[] {
  * A risk that the user must accept before a change is written. The editor shows a dialog, and `zkw`
  * requires a flag.
  *
+ * - `denied`: an ACL will stop the change partway, unless the server skips ACLs for this session
  * - `dataLoss`: an application will destroy data outside ZooKeeper
  * - `hazard`: an application or another session may be disturbed
  * - `unverifiedDelete`: znodes are deleted because a source lacks them, and it may be truncated
@@ -231,6 +233,7 @@ function findLockouts({ updates, who }: ResolvedChanges): PermissionLoss[] {
  * - `noUndo`: undo is turned on, but the change or one of its values is too large for it
  */
 export type Consent =
+  | 'denied'
   | 'dataLoss'
   | 'hazard'
   | 'unverifiedDelete'
@@ -250,7 +253,10 @@ function findConsents(review: Omit<Review, 'consents'>): Consent[] {
   const isNew = plan.kind !== 'restore';
   const replaces = changes.updates.length + changes.deletes.length > 0;
   const exceedsLimit = isJournaled ? undoLimits.has('tooLarge') : replaces && !!target.journal;
+  // A single write or a new znode with its parents fails as a whole, so the server can decide.
+  const canStopPartway = review.count > 1 && plan.kind !== 'create';
   const needed: Record<Consent, boolean> = {
+    denied: canStopPartway && [...warnings.keys()].some(isDenial),
     dataLoss: losesData,
     hazard: hazards.length > 0 && !losesData,
     unverifiedDelete: plan.isSourceUnverified === true && changes.deletes.length > 0,

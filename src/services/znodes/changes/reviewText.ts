@@ -3,6 +3,7 @@ import type { Hazard } from '../../../domain/applications/common/hazard';
 import { bytes, formatCount } from '../../../domain/common/numbers';
 import { describeGrantee, describePermissions } from '../../../domain/znodes/aclText';
 import { displayName, summarizePaths } from '../../../domain/znodes/displayName';
+import type { ZPath } from '../../../domain/znodes/path';
 import { describeTooLarge } from '../../../zk/api/errorText';
 import { MANIFEST_FILE } from '../subtree/folderManifest';
 import { isOpening, type AccessChange } from './accessChanges';
@@ -10,7 +11,7 @@ import { countZnodes, describeRefusals } from './changeText';
 import { describeCommitLog } from './commitLog';
 import type { PermissionLoss } from './lockout';
 import type { Review } from './pipeline';
-import type { UndoLimit, WarningKind } from './warnings';
+import { isDenial, type UndoLimit, type WarningKind } from './warnings';
 
 /** Returns one sentence each for the number of creates, updates and deletes, omitting zeros. */
 export function describeCounts({ changes: { creates, updates, deletes } }: Review): string[] {
@@ -41,7 +42,9 @@ export function describeReview(review: Review): string[] {
   return [
     ...(consents.includes('unverifiedDelete') ? [unverified] : []),
     ...describeAccessChanges(review.accessChanges),
-    ...[...warnings].map(([kind, paths]) => describeWarning(kind, summarizePaths(paths))),
+    ...describeWarnings([...warnings].filter(([kind]) => !isDenial(kind))),
+    ...describeDenials(review),
+    ...(consents.includes('denied') ? [l10n.t('The change would stop partway.')] : []),
     ...describeLockouts(lockouts),
     ...describeCommitLog(
       [...changes.creates, ...changes.updates].map(
@@ -50,6 +53,15 @@ export function describeReview(review: Review): string[] {
     ),
     ...describeRefusals(changes.refused).map((reason) => l10n.t('Skipped {0}', reason)),
   ];
+}
+
+/** Names the parents whose ACLs deny the change's creates or deletes. */
+export function describeDenials({ warnings }: Review): string[] {
+  return describeWarnings([...warnings].filter(([kind]) => isDenial(kind)));
+}
+
+function describeWarnings(warnings: readonly [WarningKind, readonly ZPath[]][]): string[] {
+  return warnings.map(([kind, paths]) => describeWarning(kind, summarizePaths(paths)));
 }
 
 /** The most lines about gains, and about losses. Each znode can name other users. */
@@ -109,15 +121,9 @@ export function describeWarning(kind: WarningKind, names: string): string {
         names,
       );
     case 'createDenied':
-      return l10n.t(
-        'You don’t have permission to create children under {0}, so the change will stop there.',
-        names,
-      );
+      return l10n.t('You don’t have permission to create children under {0}.', names);
     case 'deleteDenied':
-      return l10n.t(
-        'You don’t have permission to delete children of {0}, so the change will stop there.',
-        names,
-      );
+      return l10n.t('You don’t have permission to delete children of {0}.', names);
     case 'sequenceReset':
       return l10n.t(
         'Sequence counters are not preserved under {0}. New sequential znodes may reuse numbers or fail with NodeExists.',

@@ -38,6 +38,8 @@ export interface Stop {
   readonly reason: StopReason;
   /** The znode that caused the stop, if any. */
   readonly path?: ZPath;
+  /** The permission that the ACL of the znode's parent withholds. */
+  readonly parentDenies?: 'create' | 'delete';
   readonly error?: unknown;
 }
 

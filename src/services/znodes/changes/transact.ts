@@ -50,7 +50,11 @@ export async function transact(
       await readUnchanged(client, rateLimiter, batch);
     }
     signal?.throwIfAborted();
-    const results = await rateLimiter.run(() => write(steps, options), 'write', steps.length);
+    const results = await rateLimiter
+      .run(() => write(steps, options), 'write', steps.length)
+      .catch((error: unknown) => {
+        throw blameParent(error, steps);
+      });
     stop = findReplaced(steps, results, updates);
   } catch (error) {
     const isDone = isOutcomeUnknown(error) ? await tookEffect(changes, options) : false;
@@ -63,6 +67,14 @@ export async function transact(
   }
   await recordCreated(creates, options);
   return { isDone: true, stop };
+}
+
+/** The server names the znode of a denied create or delete, but it is the parent's ACL that decides. */
+function blameParent(error: unknown, steps: readonly TransactionStep[]): unknown {
+  if (!ZkError.is(error, 'NoAuth')) return error;
+  const type = steps.find(({ path }) => path === error.path)?.type;
+  if (type !== 'create' && type !== 'delete') return error;
+  return new UnexpectedState({ ...toStop(error), parentDenies: type });
 }
 
 async function write(

@@ -37,6 +37,10 @@ export type WarningKind =
   /** The value was compressed with gzip, and the new one isn't. */
   | 'uncompressed';
 
+/** Whether a warning predicts that the server will reject a write. */
+export const isDenial = (kind: WarningKind): boolean =>
+  kind === 'createDenied' || kind === 'deleteDenied';
+
 /** Why an undo could not restore a znode exactly. With `restricted`, only its ACL would differ. */
 export type UndoLimit =
   | 'unreadable'

@@ -6,7 +6,7 @@ import { UserError } from '../../../base/userError';
 import { displayName } from '../../../domain/znodes/displayName';
 import { ZkError } from '../../../zk/api/errors';
 import { describeError } from '../../../zk/api/errorText';
-import { Canceled, type Prompter } from '../prompts/prompter';
+import { Canceled, SignInWanted, type Prompter } from '../prompts/prompter';
 import { plainText } from '../text/plainText';
 import { Commands } from './contributions';
 
@@ -63,6 +63,7 @@ export function reportError(
   log: Logger,
   retry?: () => Thenable<unknown>,
 ): void {
+  if (error instanceof SignInWanted) void signInAndRetry(error.connectionId, retry);
   if (isCancellation(error)) return;
   log.error(what, error);
   const connectionId = findDeniedConnectionId(error);
@@ -95,7 +96,14 @@ async function offerSignIn(
 ): Promise<void> {
   const label = l10n.t('Sign In…');
   const choice = await vscode.window.showErrorMessage(plainText(sentence), label);
-  if (choice === label && (await requestSignIn(connectionId))) await retry?.();
+  if (choice === label) await signInAndRetry(connectionId, retry);
+}
+
+async function signInAndRetry(
+  connectionId: string,
+  retry: (() => Thenable<unknown>) | undefined,
+): Promise<void> {
+  if (await requestSignIn(connectionId)) await retry?.();
 }
 
 /** Searches the `cause` chain for the id of the connection that was denied permission. */

@@ -7,6 +7,13 @@ export class Canceled extends Error {
   }
 }
 
+/** Thrown when the user chooses to sign in instead. The command then starts over. */
+export class SignInWanted extends Canceled {
+  constructor(readonly connectionId: string) {
+    super();
+  }
+}
+
 /** Thrown when the user presses the Back button. `runSteps` handles it. */
 export class WentBack extends Error {
   override readonly name = 'WentBack';

@@ -23,6 +23,7 @@ import {
   type Review,
 } from '../../../services/znodes/changes/pipeline';
 import {
+  describeDenials,
   describeHazards,
   describeLockouts,
   describeReview,
@@ -35,7 +36,7 @@ import { RateLimiter } from '../../../zk/api/rateLimiter';
 import type { Session, Sessions } from '../../../zk/sessions';
 import { Commands } from '../host/contributions';
 import type { ProgressRunner } from '../prompts/progress';
-import { Canceled, type Notice, type Prompter } from '../prompts/prompter';
+import { Canceled, SignInWanted, type Notice, type Prompter } from '../prompts/prompter';
 import type { Services } from '../services';
 import { MAX_DIALOG_LINES } from '../text/plainText';
 import {
@@ -172,6 +173,7 @@ export class ChangeFlow {
     question: ChangeConfirmation,
   ): Promise<Consent[] | undefined> {
     const { target, ui } = this;
+    if (review.consents.includes('denied')) await this.askToTryAnyway(review);
     const hazards = describeHazards(review.hazards);
     const findings = describeReview(review);
     const isSafe = review.undo === 'full' && review.undoLimits.size === 0;
@@ -207,6 +209,20 @@ export class ChangeFlow {
     if (needsTyping) return [...shown, ...(await askForConsent(review.consents, target, ui))];
     if (question.typed) await askToType(question.typed, ui);
     return shown;
+  }
+
+  /** The prediction can be wrong: a server may skip ACLs, or know this user as its superuser. */
+  private async askToTryAnyway(review: Review): Promise<void> {
+    const answer = await this.ui.decide({
+      message: describeDenials(review).join(' '),
+      detail: l10n.t('Nothing was changed. The change would stop partway.'),
+      actions: [
+        { label: l10n.t('Sign In…'), value: 'signIn' },
+        { label: l10n.t('Try Anyway…'), value: 'try' },
+      ],
+    });
+    if (answer === 'signIn') throw new SignInWanted(this.session.id);
+    if (answer !== 'try') throw new Canceled();
   }
 }
 

@@ -83,7 +83,7 @@ export async function saveZnode(
     if (equalBytes(present.data, data)) return { kind: 'same', base: now };
     if (merged && sameVersion(merged, now)) agreed = now;
     if (!agreed || !sameVersion(agreed, now)) {
-      const reason = describeConflict(path, present.stat, agreed);
+      const reason = describeConflict(path, present.stat, base);
       const decision = await askAboutConflict(session, reason, context);
       if (decision === 'merge') return { kind: decision, reason, present };
       if (decision !== 'overwrite') return { kind: decision ?? 'canceled', reason };

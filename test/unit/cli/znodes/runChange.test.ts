@@ -15,6 +15,7 @@ it.each(
     dataLoss: 'allow-data-loss',
     valueLoss: 'force',
     noUndo: 'no-undo',
+    denied: 'force',
     hazard: 'force',
     unverifiedDelete: 'force',
     aclOpened: 'force',

@@ -95,6 +95,7 @@ export function listCopyChanges(copy: CopyPlan, source: CopySource): ChangePlan<
       });
     }
   }
+  const judged = new Set<ZPath>();
   return {
     kind: copy.kind,
     paths: [copy.source, copy.target],
@@ -102,11 +103,12 @@ export function listCopyChanges(copy: CopyPlan, source: CopySource): ChangePlan<
     updates,
     deletes: moved.filter(({ path }) => !staying.has(path)),
     refused,
-    readNewData: async (path) =>
-      copy.missing.includes(path)
-        ? STREAMED
-        : (await source.from.getData(rebasePath(path, copy.target, copy.source))).data,
-    apply: (changes, options) => copyTree(copy, changes, { ...options, ...source }),
+    readNewData: async (path) => {
+      if (copy.missing.includes(path)) return STREAMED;
+      judged.add(path);
+      return (await source.from.getData(rebasePath(path, copy.target, copy.source))).data;
+    },
+    apply: (changes, options) => copyTree(copy, changes, { ...options, ...source, judged }),
   };
 }
 
@@ -129,7 +131,11 @@ export interface CopySource {
 }
 
 /** `client` and `writer` belong to the target connection. */
-type CopyOptions = ApplyOptions & CopySource;
+type CopyOptions = ApplyOptions &
+  CopySource & {
+    /** The targets whose new values an application guard has read. */
+    readonly judged: ReadonlySet<ZPath>;
+  };
 
 /** Znode counts of a copy or move. `created` includes missing parents of the target. */
 export interface CopyOutcome extends WriteCounts {
@@ -140,8 +146,8 @@ export interface CopyOutcome extends WriteCounts {
 }
 
 /**
- * Runs a planned copy or move, and stops if the source or the target has changed since planning.
- * Uses a single transaction if it fits. Otherwise it creates the copies, parents first. A move then
+ * Runs a planned copy or move, and stops if the source or the target has changed since planning
+ * (but see `readBatch`). Uses a single transaction if it fits. Otherwise it creates the copies, parents first. A move then
  * verifies each copy and deletes the source, children first, checking the version that was copied.
  * Every znode therefore always exists in at least one place, and an interrupted run can be planned
  * again. Never rejects.
@@ -241,18 +247,18 @@ class CopyRun {
 
   /**
    * Reads a batch of source znodes, and fills their values into the planned writes.
-   * @throws `UnexpectedState` if a value or an ACL has changed since the scan
+   * @throws `UnexpectedState` if an ACL, or a value that must stay, has changed since the scan
    */
   private async readBatch(batch: readonly ScannedZnode[]): Promise<Copies> {
-    const { source, target, existing } = this.plan;
-    const { from, rateLimiter, sourceMode } = this.options;
+    const { kind, source, target, existing } = this.plan;
+    const { from, rateLimiter, sourceMode, judged } = this.options;
     const creates: PlannedCreate[] = [];
     const updates: PlannedUpdate[] = [];
     const equal: PlannedZnode[] = [];
     const paths = batch.map(({ path }) => path);
     const states = await readZnodes(from, rateLimiter, paths);
     for (const [index, znode] of batch.entries()) {
-      const { path } = znode;
+      const { path, czxid, version, aversion } = znode;
       const at = rebasePath(path, source, target);
       const [create, update, there] = [
         this.creates.get(at),
@@ -261,7 +267,10 @@ class CopyRun {
       ];
       if (!create && !update && !there?.isEqual) continue;
       const { data, stat } = states[index] ?? {};
-      assertUnchanged(znode, stat);
+      // A copy only reads its source, so it takes the current value, unless a verdict depends on
+      // it. The client refuses to send one that has grown too large.
+      const mayChange = stat && kind === 'copy' && !judged.has(at);
+      assertUnchanged({ path, czxid, aversion, version: mayChange ? stat.version : version }, stat);
       if (!data || !stat) throw new UnexpectedState({ reason: 'noPermission', path });
       if (create) creates.push({ ...create, data, mode: sourceMode?.(path, stat) ?? modeOf(stat) });
       else if (update) updates.push({ ...update, data });

@@ -120,7 +120,8 @@ export function describeCopyOutcome(
         l10n.t('Deleted from the source: {0}; remaining: {1}.', formatCount(deleted), left),
       );
       const isHalfDone = created + updated + deleted > 0 && remaining > 0;
-      if (isHalfDone) sentences.push(l10n.t('Repeat the move to finish it.'));
+      if (isHalfDone && stop.reason !== 'noPermission')
+        sentences.push(l10n.t('Repeat the move to finish it.'));
     }
   } else {
     const done = describeDone(verb, endpoints);

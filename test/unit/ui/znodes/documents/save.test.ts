@@ -83,6 +83,15 @@ describe('a save', () => {
     expect(await valueOf('/a')).toBe('theirs');
   });
 
+  it('names the version that was opened in every conflict', async () => {
+    await race.ours.create('/a=old');
+    const { ui, save } = await open('/a', [{ press: 'Overwrite' }, { press: 'Merge' }]);
+    await race.write('/a');
+    race.before('setData', () => race.write('/a'));
+    await save('mine');
+    expect(ui.asked[1]).toContain('you have version 0, and the current version is 2');
+  });
+
   it('fails with NoAuth, so that the user can sign in', async () => {
     await race.ours.create('/a=old');
     await race.setAcl('/a', 'world:anyone:r');
