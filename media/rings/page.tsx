@@ -3,7 +3,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { describeKeyKind } from '../../src/domain/rings/placement/keyKinds';
 import { formatRatio, sharePercent } from '../../src/domain/rings/placement/loadLevel';
 import { describeModulo, describeMovement } from '../../src/domain/rings/placement/movementCauses';
-import { Button, Disclosure, Header } from '../shared/components';
+import { Button, Disclosure, Header, ToneSymbol } from '../shared/components';
 import { AdjustPanel } from './adjust';
 import { ComparePanel } from './compare';
 import { useRing, useShownKey } from './context';
@@ -13,7 +13,13 @@ import { KeysSection } from './keys';
 import { Magnifier } from './magnifier';
 import { RingChart } from './ringChart';
 import { ServerTable } from './serverTable';
-import { explainRing, explainWeight, summarizeKey, summarizeRing } from './summary';
+import {
+  describeOverload,
+  explainRing,
+  explainWeight,
+  summarizeKey,
+  summarizeRing,
+} from './summary';
 import { SwitchPlacement, WhatIfChanges } from './whatIf';
 
 /** The key field, the picture and the servers. Everything else is in three folds. */
@@ -108,9 +114,17 @@ function ResultSummary() {
   const { snapshot, parts, post } = useRing();
   const { after, preset, presets, isListed } = snapshot;
   const { mostLoaded } = parts;
+  const overload = describeOverload(snapshot);
   const hasPositionalIds = presets.find(({ id }) => id === preset)?.instability === 'positionalIds';
   return (
     <div class="result" role="status">
+      {overload && (
+        <p>
+          <strong>
+            <ToneSymbol tone="error" /> {overload}
+          </strong>
+        </p>
+      )}
       {/* The causes refer to the hash space, so loaded keys get a total of their own. */}
       {(!after || parts.keys > 0) && <p>{summarizeRing(snapshot, parts)?.sentence}</p>}
       {after && <p class="moves">{describeMovement(after)}</p>}

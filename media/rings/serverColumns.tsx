@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { formatCount, percent } from '../../src/domain/common/numbers';
+import { isOverloaded } from '../../src/domain/rings/choices';
 import { describeServerState } from '../../src/domain/rings/descriptions';
 import {
   describeLevel,
@@ -9,7 +10,7 @@ import {
   sharePercent,
 } from '../../src/domain/rings/placement/loadLevel';
 import type { RingServer } from '../../src/protocol/ring';
-import type { TableColumn } from '../shared/components';
+import { type TableColumn, ToneSymbol } from '../shared/components';
 import type { RingPageState } from './context';
 import { LEVEL_MARKS, type ServerShare } from './distribution';
 
@@ -77,6 +78,10 @@ export function createServerColumns({ snapshot, parts, summary }: RingPageState)
     // A removed server keeps its place, so its Undo button stays in view.
     value: ({ fair, ratio, now, server }) => (fair > 0 ? ratio : ratioOf(now, server.fair)),
   };
+  const busy = numberColumn(l10n.t('Busy'), ({ server }) => [
+    server.utilization,
+    server.after?.utilization,
+  ]);
   return [
     numberColumn(l10n.t('Share'), ({ now, after }) => [now, after]),
     extra(fairness, hasShards),
@@ -90,8 +95,14 @@ export function createServerColumns({ snapshot, parts, summary }: RingPageState)
       textColumn(l10n.t('Active replicas'), ({ shard }) =>
         shard ? `${shard.activeReplicas}/${shard.totalReplicas}` : '',
       ),
-    servers.some(({ utilization }) => utilization !== undefined) &&
-      numberColumn(l10n.t('Busy'), ({ server }) => [server.utilization, server.after?.utilization]),
+    servers.some(({ utilization }) => utilization !== undefined) && {
+      ...busy,
+      cell: (part: ServerShare) => (
+        <>
+          {isOverloaded(Number(busy.value(part))) && <ToneSymbol tone="error" />} {busy.cell(part)}
+        </>
+      ),
+    },
     servers.some(({ load }) => load !== undefined) &&
       numberColumn(l10n.t('Load'), ({ server }) => [server.load, server.after?.load]),
     // Weights that the placement ignores explain nothing.

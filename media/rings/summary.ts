@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { sum } from 'd3';
+import { max, sum } from 'd3';
 import { formatCount } from '../../src/domain/common/numbers';
+import { isOverloaded } from '../../src/domain/rings/choices';
 import { describeLeader } from '../../src/domain/rings/descriptions';
 import { imbalanceQuantile } from '../../src/domain/rings/placement/balance';
 import {
@@ -41,6 +42,18 @@ export function summarizeRing(
   return snapshot.after
     ? summarizeMoves(snapshot.after, parts)
     : { ...summarizeServer(parts, mostLoaded), caption: l10n.t('Most loaded') };
+}
+
+/** Warns of servers that get more requests than they can handle, with the what-if applied. */
+export function describeOverload({ servers }: RingSnapshot): string | undefined {
+  const busy = servers.map((server) => (server.after ?? server).utilization ?? 0);
+  const count = busy.filter(isOverloaded).length;
+  if (count === 0) return undefined;
+  return l10n.t(
+    'Overloaded servers: {0}, up to {1} busy. Requests arrive faster than they are served.',
+    formatCount(count),
+    sharePercent(max(busy) ?? 0),
+  );
 }
 
 /** Summarizes where a key goes with the what-if applied, and which server is next in line. */

@@ -79,3 +79,6 @@ export interface RingChoices {
 export function utilization({ arrivals, parallel, service }: RingRates, share: number): number {
   return (arrivals * share) / (parallel * service);
 }
+
+/** Whether a server's queue grows without bound at this utilization. */
+export const isOverloaded = (rho: number): boolean => rho >= 1;

@@ -110,7 +110,8 @@ export class RingActions {
         },
       ],
     });
-    const uri = await saveAs(`${what}.${format}`, { [format.toUpperCase()]: [format] });
+    const name = what === 'placement' && after ? 'placement-what-if' : what;
+    const uri = await saveAs(`${name}.${format}`, { [format.toUpperCase()]: [format] });
     if (!uri) return;
     const { replicas, distinctZones } = ring.choices;
     const input = { now, keys: toKeyAccess(keys), replicas, distinctZones };

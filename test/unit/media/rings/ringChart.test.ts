@@ -2,7 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { type Arc, layOutArcs } from '../../../../media/rings/arcs';
 import { computeDistribution, type Distribution } from '../../../../media/rings/distribution';
 import { KeyPlacer, type KeySummary } from '../../../../media/rings/keyPlacer';
-import { explainRing, explainWeight, summarizeRing } from '../../../../media/rings/summary';
+import {
+  describeOverload,
+  explainRing,
+  explainWeight,
+  summarizeRing,
+} from '../../../../media/rings/summary';
 import { sumOf } from '../../../../src/domain/common/arithmetic';
 import type { RingChoices } from '../../../../src/domain/rings/choices';
 import type { RingSnapshot, ToRingPage } from '../../../../src/protocol/ring';
@@ -67,6 +72,16 @@ const arcsOf = (snapshot: RingSnapshot) =>
 const lengthOf = (arcs: readonly Arc[]): number => sumOf(arcs, ({ from, to }) => to - from);
 
 describe('ring chart', () => {
+  it('warns when a what-if overloads the remaining servers', () => {
+    const rates = { arrivals: 300, parallel: 2, service: 60 };
+    const members = { servers: five.slice(0, 3) };
+    expect(describeOverload(snapshotFor({ members, rates }))).toBeUndefined();
+    const whatIf = { removed: [first], added: [] };
+    expect(describeOverload(snapshotFor({ members, rates, whatIf }))).toMatch(
+      /^Overloaded servers: 2, up to 1[23]\d[.\d]*% busy/,
+    );
+  });
+
   it("divides the ring into arcs that add up to each server's share", () => {
     const snapshot = snapshotFor({});
     const { hasPositions, owned, moved } = arcsOf(snapshot);
