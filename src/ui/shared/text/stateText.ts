@@ -2,16 +2,16 @@ import * as l10n from '@vscode/l10n';
 import type { ConnectionState } from '../../../zk/api/client';
 import { describeFailure } from '../../../zk/api/failureText';
 
-/** Describes the state for a tree item, for example `connected to 127.0.0.1:2181`. */
-export function describeState(state: ConnectionState | undefined): string {
+/** Describes the state for a tree item, for example `connected to 127.0.0.1:2181/chroot`. */
+export function describeState(state: ConnectionState | undefined, chroot = ''): string {
   switch (state?.kind) {
     case 'connecting':
       if (state.failure === undefined) return l10n.t('connecting');
       return l10n.t('{0} Trying again…', describeFailure(state.failure).reason);
     case 'connected':
       return state.readOnly
-        ? l10n.t('connected to {0} (read-only mode)', state.server)
-        : l10n.t('connected to {0}', state.server);
+        ? l10n.t('connected to {0} (read-only mode)', state.server + chroot)
+        : l10n.t('connected to {0}', state.server + chroot);
     case 'suspended':
       if (state.failure === undefined) return l10n.t('reconnecting');
       return l10n.t('reconnecting: {0}', describeFailure(state.failure).reason);

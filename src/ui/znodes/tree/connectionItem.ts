@@ -5,6 +5,7 @@ import { contextValue } from '../../../domain/znodes/contextValue';
 import { displayName } from '../../../domain/znodes/displayName';
 import type { ConnectionState } from '../../../zk/api/client';
 import type { ConnectFailure } from '../../../zk/api/connectFailure';
+import { chrootOf } from '../../../zk/api/connectString';
 import { describeFailure } from '../../../zk/api/failureText';
 import type { Session } from '../../../zk/sessions';
 import { Commands } from '../../shared/host/contributions';
@@ -40,9 +41,12 @@ export function renderConnection(
   const item = new vscode.TreeItem(displayName(profile.name), isBrowsable ? Collapsed : None);
   const isSandbox = profile.origin === 'sandbox';
   const isPast = profile.origin === 'dataFolder' && state?.kind === 'connected';
+  const chroot = displayName(chrootOf(profile.connectString));
   // A sandbox's address only matters to other programs, so it is left to the tooltip.
   const texts = [
-    ...(isPast ? [] : [isSandbox && state ? describeStateBriefly(state) : describeState(state)]),
+    ...(isPast
+      ? []
+      : [isSandbox && state ? describeStateBriefly(state) : describeState(state, chroot)]),
     ...describeBranch(branch),
   ];
   if (pausedSince !== undefined) {

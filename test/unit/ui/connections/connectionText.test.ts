@@ -64,6 +64,10 @@ describe('describeState', () => {
   ])('describes %o', (state, text) => {
     expect(describeState(state)).toBe(text);
   });
+
+  it('shows the chroot after the server', () => {
+    expect(describeState(connected, '/config')).toBe('connected to 127.0.0.1:2181/config');
+  });
 });
 
 describe('summarize', () => {
