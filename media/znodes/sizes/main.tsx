@@ -119,7 +119,7 @@ function createColumn(by: Measure, title: string): TableColumn<SizeNode> {
   const cell = (node: SizeNode) => {
     const value = MEASURES[by](node);
     if (by === 'znodes' || by === 'ephemerals') return formatCount(value);
-    return <span title={`${formatCount(value)} B`}>{bytes(value, 2)}</span>;
+    return <span title={`${formatCount(value)} B`}>{bytes(value)}</span>;
   };
   return { ...createSortHeader(by, title), kind: 'number', cell };
 }

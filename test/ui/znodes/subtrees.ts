@@ -393,9 +393,9 @@ export const subtrees = (scene: () => Scene) =>
       const first = form().locator('tbody tr').first();
       await expect
         .poll(() => first.innerText())
-        .toMatch(/^big\s+290 KiB\s+301\s+0\s+1000 B\s+Reveal$/);
+        .toMatch(/^big\s+293 KiB\s+301\s+0\s+1000 B\s+Reveal$/);
       expect(await first.locator('.fill').getAttribute('style')).toMatch(/^width: 99\./);
-      expect(await first.getByText('290 KiB').getAttribute('title')).toBe('300,000 B');
+      expect(await first.getByText('293 KiB').getAttribute('title')).toBe('300,000 B');
       expect((await measureFirstScreen(workbench)).words).toBeLessThanOrEqual(120);
       expect(await accessibilityProblems(workbench)).toEqual([]);
       await checkLayout(workbench, 'sizes');
