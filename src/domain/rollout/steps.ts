@@ -77,5 +77,10 @@ export function describeStep(step: RolloutStep, showVoters = false): string {
     step.action === 'start'
       ? l10n.t('Start server {0}', label)
       : l10n.t('Restart server {0}', label);
-  return showVoters ? l10n.t('{0} (voters: {1})', text, voterIds(step.list).join(', ')) : text;
+  const full = withPurpose(text, step);
+  return showVoters ? l10n.t('{0} (voters: {1})', full, voterIds(step.list).join(', ')) : full;
 }
+
+/** Adds the reason to a recovery step's text, since the plan didn't list that step. */
+export const withPurpose = (text: string, { consent }: RolloutStep): string =>
+  consent === 'recovery' ? l10n.t('{0} to restore the quorum', text) : text;

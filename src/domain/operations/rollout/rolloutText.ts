@@ -4,6 +4,7 @@ import { isServerUp } from '../../rollout/election';
 import { nextStep } from '../../rollout/nextStep';
 import { hasMember } from '../../rollout/stages';
 import type { RolloutGoal, RolloutServer, RolloutState, RolloutStep } from '../../rollout/state';
+import { withPurpose } from '../../rollout/steps';
 import type { RolloutRow } from './progress';
 
 export function describeStatus({ status, mayBeHung }: RolloutServer): string {
@@ -33,7 +34,9 @@ export function describePhase(
       stop: l10n.t('stopping'),
       reconfig: l10n.t('changing the members'),
     }[current.step.action];
-    return current.hasHappened ? { phase: 'syncing', text } : { phase: 'acting', text: acting };
+    return current.hasHappened
+      ? { phase: 'syncing', text }
+      : { phase: 'acting', text: withPurpose(acting, current.step) };
   }
   if (remaining.some((step) => step.id === id)) return { phase: 'pending', text };
   return { phase: isTouched ? 'done' : 'unchanged', text };

@@ -175,7 +175,10 @@ export class RolloutRun implements ShownRollout {
       case 'continue':
         return resume().catch((error: unknown) => reportError('rollout', error, this.services.log));
       case 'rebalance':
-        return vscode.commands.executeCommand(Commands.ensembleRebalance, { connectionId });
+        // Rebalancing outdates the result's connection counts. Health has the current ones.
+        if (await vscode.commands.executeCommand(Commands.ensembleRebalance, { connectionId }))
+          this.expire();
+        return;
       case 'close':
         this.isClosed = true;
         this.abort.abort();

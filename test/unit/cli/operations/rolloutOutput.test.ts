@@ -1,5 +1,15 @@
 import { expect, it } from 'vitest';
 import { formatPreview } from '../../../../src/cli/operations/rolloutOutput';
+import { describePhase } from '../../../../src/domain/operations/rollout/rolloutText';
+import { describeStep } from '../../../../src/domain/rollout/steps';
+
+it('says why a server restarts in a recovery', () => {
+  const server = { id: 2, label: '2', status: 'outside', list: [], isStale: false } as const;
+  const step = { action: 'restart', id: 2, label: '2', list: [], consent: 'recovery' } as const;
+  const { text } = describePhase(server, [step], { step, hasHappened: false }, false);
+  expect(text).toBe('restarting to restore the quorum');
+  expect(describeStep(step)).toBe('Restart server 2 to restore the quorum');
+});
 
 it('leaves the refusal to a rollout that follows, since that may wait instead', () => {
   const progress = { rows: [], remaining: [], finished: 0, state: [] };

@@ -1,4 +1,4 @@
-import { afterAll, expect, it, vi } from 'vitest';
+import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 import { silentLogger } from '../../../../../src/base/logger';
 import { RolloutRun } from '../../../../../src/ui/operations/rollout/rolloutRun';
 import { Rollouts } from '../../../../../src/ui/shared/rollouts';
@@ -8,7 +8,9 @@ import { ScriptedUser } from '../../../../fakes/scriptedUser';
 vi.hoisted(() => vi.resetModules());
 afterAll(() => void vi.resetModules());
 
+const executeCommand = vi.hoisted(() => vi.fn());
 vi.mock('vscode', () => ({
+  commands: { executeCommand },
   StatusBarAlignment: {},
   window: { createStatusBarItem: () => ({ show() {}, dispose() {} }), tabGroups: { all: [] } },
 }));
@@ -24,9 +26,9 @@ vi.mock('../../../../../src/services/operations/rollout/rollout', () => ({
     }),
 }));
 
-it('shows a complete rollout for two minutes, and keeps what is left to do', async (t) => {
+async function completeRollout() {
   vi.useFakeTimers();
-  t.onTestFinished(() => void vi.useRealTimers());
+  onTestFinished(() => void vi.useRealTimers());
   const [ui, rollouts] = [new ScriptedUser(), new Rollouts()];
   const run = new RolloutRun(
     { ui, log: silentLogger, rollouts },
@@ -51,6 +53,20 @@ it('shows a complete rollout for two minutes, and keeps what is left to do', asy
     },
   );
   await run.start({ sampler: { sampleNow: () => Promise.resolve() } } as never, undefined);
+  return { run, ui, rollouts };
+}
+
+it('returns to Health after rebalancing, unless that was canceled', async () => {
+  const { run, rollouts } = await completeRollout();
+  await run.handle({ kind: 'rebalance' });
+  expect(rollouts.get('local')).toBe(run);
+  executeCommand.mockResolvedValueOnce(true);
+  await run.handle({ kind: 'rebalance' });
+  expect(rollouts.get('local')).toBeUndefined();
+});
+
+it('shows a complete rollout for two minutes, and keeps what is left to do', async () => {
+  const { run, ui, rollouts } = await completeRollout();
   expect(run.view).toMatchObject({ ending: 'done', title: 'Local: the plan is applied' });
   expect(run.view.explanation[0]).toContain('disk full');
   expect(rollouts.get('local')).toBe(run);
