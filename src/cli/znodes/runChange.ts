@@ -47,6 +47,7 @@ import {
   type Ensemble,
   type EnsembleValues,
 } from '../shared/ensemble';
+import { adviseOnPermission } from '../shared/errorText';
 import { CodedError, type CommandFailure, ERROR_CODES } from '../shared/failure';
 import { formatChange, printError, printSummary, reported, write } from '../shared/output';
 import { progress } from '../shared/progress';
@@ -232,10 +233,10 @@ export async function applyChange<Outcome extends ChangeOutcome>(
 ): Promise<ChangeReport & { readonly outcome: Outcome; readonly changeId: string | undefined }> {
   if (missingFlags) {
     const message = l10n.t('nothing was changed; to accept this, add {0}', missingFlags);
+    if (values.force || !review.consents.includes('denied')) throw new UsageError(message);
+    printError(adviseOnPermission(ensemble));
     // Scripts get the same code whether we predict the denial or the server sends it.
-    const isDenied = review.consents.includes('denied') && !values.force;
-    const path = review.plan.paths.at(-1);
-    throw isDenied ? new CodedError({ code: 'noAuth', path }, message) : new UsageError(message);
+    throw new CodedError({ code: 'noAuth', path: review.plan.paths.at(-1) }, message);
   }
   await confirmChange({ ...values, client, ensemble });
   const { kind, outcome, journalId, recreated } = await commit(review, {

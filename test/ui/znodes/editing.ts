@@ -9,6 +9,15 @@ import type { Workbench } from '../support/workbench';
 
 const PASSWORD = 'pass-Word:4711';
 
+/** An ACL that lets everyone else only read. */
+function ownedBy(user: string) {
+  const hash = createHash('sha1').update(`${user}:${PASSWORD}`).digest('base64');
+  return [
+    { scheme: 'world', id: 'anyone', perms: 'r' },
+    { scheme: 'digest', id: `${user}:${hash}`, perms: 'cdrwa' },
+  ];
+}
+
 async function createData(kazoo: Kazoo): Promise<void> {
   for (const path of [
     ...['/del/config/a', '/del/config/b/c', '/del/leaf', '/del/other'],
@@ -28,11 +37,7 @@ async function createData(kazoo: Kazoo): Promise<void> {
   await kazoo.create('/config', 'port = 8080');
   await kazoo.addAuth('digest', `bob:${PASSWORD}`);
   await kazoo.create('/hidden', 'for bob', { acl: 'creator' });
-  const eve = `eve:${createHash('sha1').update(`eve:${PASSWORD}`).digest('base64')}`;
-  const eveAcl = [{ scheme: 'digest', id: eve, perms: 'cdrwa' }];
-  await kazoo.create('/guarded', 'for all', {
-    acl: [{ scheme: 'world', id: 'anyone', perms: 'r' }, ...eveAcl],
-  });
+  await kazoo.create('/guarded', 'for all', { acl: ownedBy('eve') });
 }
 
 /** Runs in a shared window that has the connection *Twin*. */
@@ -278,5 +283,22 @@ export const editing = (scene: () => Scene) =>
       await signIn('eve', PASSWORD);
       await expect.poll(() => serverText('/guarded')).toBe('not for all');
       await workbench.page.locator('.tab.dirty').waitFor({ state: 'detached' });
+    });
+
+    it('offers to sign in before a deletion that would stop partway, then starts over', async () => {
+      const { page, sideBar } = workbench;
+      const { kazoo } = scene();
+      for (const path of ['/del/other/big', '/del/other/big/a']) await kazoo.create(path, 'data');
+      await kazoo.setAcl('/del/other', ownedBy('kim'));
+      await sideBar.expand('Twin', 'del');
+      await sideBar.expand('Twin', 'del', 'other');
+      await focus('del', 'other', 'big');
+      await page.keyboard.press('Delete');
+      const denial = await Dialog.find(page);
+      expect(await denial.text()).toMatch(/permission to delete children of \/del\/other\./);
+      await denial.press('Sign In…');
+      await signIn('kim', PASSWORD);
+      await (await Dialog.find(page)).press('Delete');
+      await expect.poll(() => kazoo.exists('/del/other/big')).toBeUndefined();
     });
   });
