@@ -14,7 +14,7 @@ export interface Goal {
   readonly input: string;
   /** The recommended action if the goal is missed. */
   readonly advice: string;
-  /** Completes "Holds 6 times this load; …". Omitted if more load can't miss the goal. */
+  /** Completes "Holds … this load; …". Omitted if more load can't miss the goal. */
   readonly bottleneck?: string;
 }
 

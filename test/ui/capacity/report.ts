@@ -22,6 +22,8 @@ export const planReport = (scene: () => Pick<Scene, 'workbench'>) =>
       await workbench.hideSideBar();
       await workbench.page.setViewportSize({ width: 1100, height: 1000 });
       sample = await readFile(new URL(`../../sample/plans/${PLAN}`, import.meta.url), 'utf8');
+      // The backing store must not limit the load that a test doubles.
+      sample = sample.replace(/("backingStorePerSecond": )\d+/, (_, key: string) => `${key}500000`);
       await writeFile(join(workbench.workspace, PLAN), sample);
     });
 
@@ -60,7 +62,7 @@ export const planReport = (scene: () => Pick<Scene, 'workbench'>) =>
       await mouse.move(name.x + 35, name.y + 5);
       await mouse.move(name.x + 65, name.y + 5);
       await expect.poll(() => gets.locator('input').inputValue()).toBe('240k/s');
-      await expect.poll(poolSize).toBe('39 servers');
+      await expect.poll(poolSize).toBe('29 servers');
       expect(await workbench.page.locator('.tab.dirty').count()).toBe(0);
       await mouse.up();
       await workbench.page.locator('.tab.dirty').waitFor();

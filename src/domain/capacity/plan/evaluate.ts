@@ -158,7 +158,7 @@ function computeZooKeeperLoad(
  * expensive results from `before`.
  */
 export function computeDemand(
-  { uses, ensemble, coordination }: PlanInput,
+  { uses, pool, ensemble, coordination }: PlanInput,
   loadFactor: number,
   before?: Demand,
 ): Result<Demand | undefined> {
@@ -169,7 +169,7 @@ export function computeDemand(
     );
     return [problem('severalPools', 'uses', message)];
   }
-  if (cache) return cacheDemand(cache, loadFactor, before?.itemsHeld);
+  if (cache) return cacheDemand(cache, pool, loadFactor, before?.itemsHeld);
   if (metadata) return metadataDemand(metadata, ensemble, coordination.clients, loadFactor);
   if (queue) return queueDemand(queue, loadFactor);
   const { serverMtbfHours: up, serverMttrHours: down } = ensemble;

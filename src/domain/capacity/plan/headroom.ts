@@ -10,7 +10,7 @@ import { completeWorkload, computeDemand, evaluateEnsemble, type Evaluation } fr
 export interface Headroom {
   /** The largest multiple of the stated load that meets every goal. At least 1. */
   readonly factor: number;
-  /** Completes "Holds 6 times this load; …". Empty if `factor` is `MAX_HEADROOM`. */
+  /** Completes "Holds … this load; …". Empty if `factor` is `MAX_HEADROOM`. */
   readonly bottleneck: string;
   /** Whole months until growth reaches `factor`. Omitted without growth, or without a bottleneck. */
   readonly months?: number;

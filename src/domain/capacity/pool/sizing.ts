@@ -24,7 +24,8 @@ export interface PoolLoad extends Pick<
   /** The response time goal at the given `percentile`. */
   readonly response: number;
   /**
-   * Additional constraints on the surviving servers. Each must be monotonic in the server count.
+   * Additional constraints on the surviving servers. Each must be monotonic in the server count,
+   * apart from the effect of unequal zones.
    */
   readonly others: readonly Constraint[];
 }
@@ -93,17 +94,19 @@ export function poolState(load: PoolLoad, servers: number): PoolState {
   };
 }
 
+type Failures = Pick<PoolLoad, 'serverFailures' | 'zones' | 'survivesZoneLoss'>;
+
 /** Returns the number of servers left after the planned server or zone failures. */
 export function countSurvivors(
   servers: number,
-  {
-    serverFailures,
-    zones,
-    survivesZoneLoss,
-  }: Pick<PoolLoad, 'serverFailures' | 'zones' | 'survivesZoneLoss'>,
+  { serverFailures, zones, survivesZoneLoss }: Failures,
 ): number {
   return servers - Math.max(serverFailures, survivesZoneLoss ? Math.ceil(servers / zones) : 0);
 }
+
+/** Returns the smallest pool in which the planned failures leave `survivors`. */
+export const countServers = (survivors: number, failures: Failures): number =>
+  findSmallest((count) => countSurvivors(count, failures) >= survivors, 4 * MAX_POOL_SERVERS);
 
 /**
  * Finds the smallest pool that meets the goals after the planned failures, and its binding
@@ -129,10 +132,11 @@ export function sizePool(load: PoolLoad): Result<PoolSize> {
     return { id, name, servers, because: because(servers) };
   });
   const binding = needs.reduce((max, need) => (need.servers > max.servers ? need : max));
-  const servers = findSmallest(
-    (count) => countSurvivors(count, load) >= binding.servers,
-    4 * MAX_POOL_SERVERS,
+  // Unequal zones lose a larger share, so a pool may have to grow until they are equal again.
+  const survivors = Array.from({ length: load.zones }, (_, more) => binding.servers + more).find(
+    (count) => load.others.every(({ fits }) => fits(count)),
   );
+  const servers = countServers(survivors ?? binding.servers, load);
   return { servers, survivors: countSurvivors(servers, load), binding, needs };
 }
 

@@ -1,9 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { bytes, percent, short } from '../../common/numbers';
+import { findPreset } from '../../rings/placement/presets';
 import { checkGoal } from '../goal';
-import type { InputOf } from '../inputs/inputFields';
+import type { InputOf, PoolInput } from '../inputs/inputFields';
 import { NO_LOAD } from '../load/zooKeeperLoad';
-import type { Constraint } from '../pool/sizing';
+import { type Constraint, countServers } from '../pool/sizing';
+import type { Spread } from '../pool/spread';
 import { zipfPopularity, zipfShare } from '../queueing/zipf';
 import { about } from '../result';
 import { type Demand, storageConstraint } from './demand';
@@ -13,6 +15,7 @@ const CHE = { model: 'che', accuracy: about(2) } as const;
 /** Models the demand of a distributed cache in front of a slower backing store. */
 export function cacheDemand(
   input: InputOf<'cache'>,
+  poolInput: PoolInput,
   loadFactor: number,
   itemsHeld?: number,
 ): Demand {
@@ -23,11 +26,16 @@ export function cacheDemand(
   const held = itemsHeld ?? itemsForHitRatio(items, zipfExponent, hitRatioGoal);
   const memory = held * (input.itemBytes + input.itemOverheadBytes);
   const limit = input.backingStorePerSecond;
-  /**
-   * Misses per second after one server is lost and all reads for its keys go to the backing store.
-   */
-  const afterLoss = (servers: number, imbalance: number): number =>
-    misses + gets * hitRatioGoal * Math.min(1, imbalance / servers);
+  const isModulo = findPreset(poolInput.preset)?.instability === 'modulo';
+  /** The planned failures leave `survivors`, which are cold for every key that moved to them. */
+  const afterLoss = (survivors: number, { imbalanceAt }: Spread): Loss => {
+    const servers = countServers(survivors, poolInput);
+    const lost = servers - survivors;
+    // The servers' shares vary independently, so their excess over the mean grows with the root.
+    const share = (lost + (imbalanceAt(servers) - 1) * Math.sqrt(lost)) / servers;
+    const moved = isModulo && lost > 0 ? 1 : Math.min(1, share);
+    return { servers, lost, reads: misses + gets * hitRatioGoal * moved };
+  };
   return {
     lambda: () => lambda,
     because: l10n.t(
@@ -38,21 +46,20 @@ export function cacheDemand(
     ),
     hotShare: zipfShare(1, items, zipfExponent),
     itemsHeld: held,
-    constraints: (type, { imbalanceAt }) => [
-      storageConstraint('memory', memory, type.memoryBytes * input.memoryShare, imbalanceAt),
-      ...(limit > 0 ? [missStorm(limit, misses, (n) => afterLoss(n, imbalanceAt(n)))] : []),
+    constraints: (type, spread) => [
+      storageConstraint('memory', memory, type.memoryBytes * input.memoryShare, spread.imbalanceAt),
+      ...(limit > 0 ? [missStorm(limit, misses, (n) => afterLoss(n, spread))] : []),
     ],
     checkGoals: (pool) => {
       if (pool === undefined || limit === 0) return [];
-      const { servers } = pool.size;
-      const after = afterLoss(servers, pool.load.spread.imbalanceAt(servers));
+      const { reads } = afterLoss(pool.size.survivors, pool.load.spread);
       return [
-        checkGoal('cache.backingStore', after, '1/s', {
+        checkGoal('cache.backingStore', reads, '1/s', {
           label: l10n.t('Backing store load after a loss'),
           limit,
           input: 'uses.cache.backingStorePerSecond',
           bottleneck: l10n.t('the backing store is overloaded first'),
-          advice: l10n.t('Raise the hit ratio, or use more, smaller servers.'),
+          advice: l10n.t('Raise the hit ratio, or use more servers or zones.'),
         }),
       ];
     },
@@ -61,6 +68,7 @@ export function cacheDemand(
       const { servers } = pool.size;
       const imbalance = pool.load.spread.imbalanceAt(servers);
       const stored = (servers * pool.type.memoryBytes * input.memoryShare) / imbalance;
+      const loss = afterLoss(pool.size.survivors, pool.load.spread);
       report
         .add('cache.items', held, '1', {
           label: l10n.t('Items held'),
@@ -92,11 +100,13 @@ export function cacheDemand(
             short(gets),
           ),
         })
-        .add('cache.missesAfterLossPerSecond', afterLoss(servers, imbalance), '1/s', {
+        .add('cache.missesAfterLossPerSecond', loss.reads, '1/s', {
           label: l10n.t('Misses after a loss'),
           ...CHE,
           because: l10n.t(
-            "plus all reads for the busiest server's keys while its replacements are cold",
+            'plus all reads for the keys that move when {0} of {1} servers are lost',
+            loss.lost,
+            servers,
           ),
         });
     },
@@ -104,18 +114,28 @@ export function cacheDemand(
   };
 }
 
-function missStorm(limit: number, misses: number, at: (servers: number) => number): Constraint {
+interface Loss {
+  readonly servers: number;
+  readonly lost: number;
+  /** Reads per second that reach the backing store. */
+  readonly reads: number;
+}
+
+function missStorm(limit: number, misses: number, at: (survivors: number) => Loss): Constraint {
   return {
     id: 'backingStore',
     name: l10n.t('the backing store'),
-    fits: (servers) => at(servers) <= limit,
-    because: (servers) =>
-      l10n.t(
-        'one cold server out of {0} sends {1} reads/s to the backing store, which can handle {2}/s',
+    fits: (survivors) => at(survivors).reads <= limit,
+    because: (survivors) => {
+      const { lost, servers, reads } = at(survivors);
+      return l10n.t(
+        'losing {0} of {1} servers sends {2} reads/s to the backing store, which can handle {3}/s',
+        lost,
         servers,
-        short(at(servers)),
+        short(reads),
         short(limit),
-      ),
+      );
+    },
     remedy:
       misses > limit
         ? l10n.t(

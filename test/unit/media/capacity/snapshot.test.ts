@@ -88,7 +88,9 @@ test('recommends replicating a hot key', () => {
 });
 
 test('warns about modulo placement only if the plan uses it', () => {
-  const modulo = sampleText('cache').replace('"twemproxy-ketama"', '"twemproxy-modula"');
+  const modulo = sampleText('cache')
+    .replace('"twemproxy-ketama"', '"twemproxy-modula"')
+    .replace(/("backingStorePerSecond": )\d+/, '$1 0');
   expect(planned(modulo).notes.join()).toContain('not consistent hashing');
   expect(planned(sampleText('cache')).notes.join()).not.toContain('not consistent hashing');
 });

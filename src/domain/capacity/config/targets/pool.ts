@@ -18,6 +18,11 @@ export interface ProxyPool {
   /** Maximum connections per server, if the proxy supports a limit. */
   readonly maxConnections?: number;
   readonly requestTimeoutMs?: number;
+  /**
+   * Whether the keys of a failed server move to the others. That suits a cache, but would send a
+   * data store's requests to servers that lack the data. Omit it for the proxy's usual behavior.
+   */
+  readonly ejects?: boolean;
 }
 
 /** A proxy config file, or the fragment of it that describes the pool. */
@@ -92,7 +97,7 @@ export function poolConfig(input: ProxyPool): Result<PoolConfig> {
   if (isProblems(placement)) return placement;
   const problems = [...nameProblems(input), ...input.servers.flatMap(serverProblems(found))];
   if (problems.length > 0) return problems.slice(0, MAX_PROBLEMS);
-  const { name = 'pool', requestTimeoutMs = 5_000 } = input;
+  const { name = 'pool', requestTimeoutMs = 5_000, ejects } = input;
   const text = found.write({
     name,
     servers: input.servers.map((server) => ({ ...server, weight: server.weight ?? 1 })),
@@ -100,6 +105,7 @@ export function poolConfig(input: ProxyPool): Result<PoolConfig> {
     options: placement.options,
     maxConnections: input.maxConnections && Math.max(1, Math.round(input.maxConnections)),
     requestTimeoutMs: Math.max(1, Math.round(requestTimeoutMs)),
+    ejects,
   });
   return { program: found.program, fileName: `${name}.${found.suffix}`, text };
 }
@@ -154,6 +160,7 @@ interface CheckedPool {
   readonly options: Options;
   readonly maxConnections: number | undefined;
   readonly requestTimeoutMs: number;
+  readonly ejects: boolean | undefined;
 }
 
 const CONNECT_TIMEOUT_MS = 1_000;
@@ -187,7 +194,7 @@ function writeTwemproxy(pool: CheckedPool): string {
     tag !== '' && `  hash_tag: ${yamlText(String(tag))}`,
     `  distribution: ${preset === 'twemproxy-modula' ? 'modula' : 'ketama'}`,
     '  # Ejecting a server moves its keys while it is down; false keeps every key where it is.',
-    '  auto_eject_hosts: false',
+    `  auto_eject_hosts: ${pool.ejects === true}`,
     `  timeout: ${pool.requestTimeoutMs}`,
     pool.maxConnections !== undefined && `  server_connections: ${pool.maxConnections}`,
     '  servers:',
@@ -222,7 +229,7 @@ function writeHaproxy(pool: CheckedPool): string {
       const limit = pool.maxConnections === undefined ? '' : ` maxconn ${pool.maxConnections}`;
       const weight = isUp(server) ? (server.weight ?? 1) : 0;
       const name = server.name ?? (names.has(`s${id}`) ? `server-${id}` : `s${id}`);
-      return `    server ${name} ${server.address} id ${id} weight ${weight}${limit} check`;
+      return `    server ${name} ${server.address} id ${id} weight ${weight}${limit}${pool.ejects === false ? '' : ' check'}`;
     }),
   );
 }
@@ -241,12 +248,15 @@ function nginxMethod({ preset, options }: CheckedPool): string[] {
 /** Generates an nginx upstream. */
 function writeNginx(pool: CheckedPool): string {
   const limit = pool.maxConnections === undefined ? '' : ` max_conns=${pool.maxConnections}`;
+  const fails = pool.ejects === false ? ' max_fails=0' : '';
   return lines(
     `upstream ${pool.name} {`,
     ...nginxMethod(pool),
+    pool.ejects === false &&
+      '    # Also set "proxy_next_upstream off;" wherever this upstream is used.',
     ...pool.servers.filter(hasWeight).map((server) => {
       const down = isUp(server) ? '' : ' down';
-      return `    server ${server.address} weight=${server.weight}${limit}${down};`;
+      return `    server ${server.address} weight=${server.weight}${limit}${fails}${down};`;
     }),
     ...downServerComments(
       { ...pool, servers: pool.servers.filter((server) => !hasWeight(server)) },
@@ -289,6 +299,16 @@ function writeEnvoy(pool: CheckedPool): string {
           '        per_host_thresholds:',
           `          - max_connections: ${pool.maxConnections}`,
         ]),
+    // By default, Envoy ejects at most 10% of the hosts, and ignores health once half are down.
+    ...(pool.ejects === true
+      ? [
+          '      outlier_detection:',
+          '        max_ejection_percent: 100',
+          '      common_lb_config:',
+          '        healthy_panic_threshold:',
+          '          value: 0',
+        ]
+      : []),
     '      load_assignment:',
     `        cluster_name: ${yamlText(pool.name)}`,
     '        endpoints:',

@@ -35,6 +35,7 @@ export function poolFiles(
   const busy = Math.ceil(busiest.hottest * busiest.quantile(0.99));
   const p999 = busiest.quantile(0.999);
   const timeoutMs = Math.max(MIN_TIMEOUT_MS, input.responseGoalMs, TIMEOUT_FACTOR * 1000 * p999);
+  const ejects = use === 'cache';
   const config = poolConfig({
     name,
     servers: listPoolServers(facts, name, PORTS[use]),
@@ -42,6 +43,7 @@ export function poolFiles(
     options: input.presetOptions,
     maxConnections: pool.type.slots + busy,
     requestTimeoutMs: timeoutMs,
+    ejects,
   });
   if (isProblems(config)) return [];
   const lines = [
@@ -52,6 +54,11 @@ export function poolFiles(
     ),
     reason(
       `Timeout, if supported: ${TIMEOUT_FACTOR} times the p99.9 response time, but no less than the goal or ${MIN_TIMEOUT_MS} ms.`,
+    ),
+    reason(
+      ejects
+        ? 'A failed server is ejected, and its keys move to the others. It may return with stale items.'
+        : 'A failed server is not ejected, since others may lack its data. The plan assumes that the store fails over to a copy.',
     ),
     ...hints(facts, config.text),
     ...config.text.replace(/\n$/, '').split('\n'),

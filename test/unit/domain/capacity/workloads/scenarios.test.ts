@@ -137,7 +137,7 @@ describe('cache', () => {
       return valueOf(planned(other), 'cache.memory');
     };
     expect(held(0.95)).toBeGreaterThan(1.1 * held(0.9));
-    const weak = withUseInputs(input, 'cache', { backingStorePerSecond: 24_000 });
+    const weak = withUseInputs(input, 'cache', { backingStorePerSecond: 98_000 });
     expect(valueOf(planned(weak), 'pool.servers')).toBeGreaterThan(
       valueOf(planned(input), 'pool.servers'),
     );
@@ -145,6 +145,34 @@ describe('cache', () => {
     expect(problemsOf(none)).toMatchObject([
       { code: 'backingStore', message: expect.stringContaining('Raise the hit ratio') as unknown },
     ]);
+  });
+
+  test('the backing store must handle the loss that the plan promises to survive', () => {
+    const { input } = sample('cache');
+    const unlimited = withUseInputs(input, 'cache', { backingStorePerSecond: 1e6 });
+    const coldShare = (change: Partial<typeof input.pool>) => {
+      const plan = planned({ ...unlimited, pool: { ...input.pool, preset: 'jump', ...change } });
+      const reads = valueOf(plan, 'cache.missesAfterLossPerSecond');
+      expect(plan.goals.find(({ name }) => name === 'cache.backingStore')?.value).toBe(reads);
+      return { share: (reads - 19_200) / 220_800, servers: valueOf(plan, 'pool.servers') };
+    };
+    const zone = coldShare({});
+    expect(zone.share).toBeCloseTo(Math.ceil(zone.servers / 3) / zone.servers, 2);
+    const two = coldShare({ survivesZoneLoss: false, serverFailures: 2 });
+    expect(two.share).toBeCloseTo(2 / two.servers, 2);
+    expect(coldShare({ preset: 'twemproxy-modula' }).share).toBeCloseTo(1, 2);
+    const weak = withUseInputs(input, 'cache', { backingStorePerSecond: 60_000 });
+    expect(problemsOf(weak)).toMatchObject([{ code: 'backingStore' }]);
+  });
+
+  test('adds a server if the largest zone would overload the backing store', () => {
+    const { input } = sample('cache');
+    const pool = { ...input.pool, instanceTypes: input.pool.instanceTypes.slice(0, 1) };
+    const servers = (backingStorePerSecond: number) => {
+      const change = { getsPerSecond: 240_000, backingStorePerSecond };
+      return valueOf(planned(withUseInputs({ ...input, pool }, 'cache', change)), 'pool.servers');
+    };
+    expect([servers(500_000), servers(200_000)]).toEqual([29, 30]);
   });
 
   test('rejects an unsplit hot key and reports how many copies it needs', () => {

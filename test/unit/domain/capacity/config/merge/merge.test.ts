@@ -8,6 +8,7 @@ import { PLAN_KEYS } from '../../../../../../src/domain/capacity/config/common/z
 import { merge } from '../../../../../../src/domain/capacity/config/merge/merge';
 import { planFacts } from '../../../../../../src/domain/capacity/report/plan';
 import { isProblems } from '../../../../../../src/domain/common/problem';
+import { withUseInputs } from '../../plan/planSupport';
 import { findFile, generateFiles, mergedText, sampleFacts } from '../configSupport';
 
 const files = generateFiles(sampleFacts('queue'));
@@ -224,7 +225,9 @@ describe('merge', () => {
     const poolOf = (presetId: string, ensemble = {}) => {
       const facts = sampleFacts('cache', ensemble);
       const pool = { ...facts.input.pool, preset: presetId, presetOptions: {} };
-      const again = planFacts({ ...facts.input, pool });
+      const again = planFacts(
+        withUseInputs({ ...facts.input, pool }, 'cache', { backingStorePerSecond: 0 }),
+      );
       if (isProblems(again)) throw new Error(again[0]?.message);
       const [file] = generateFiles(again).filter(({ path }) => path.startsWith('pool/'));
       if (file === undefined) throw new Error(presetId);

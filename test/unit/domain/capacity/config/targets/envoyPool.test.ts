@@ -56,6 +56,8 @@ const cluster = message(
     circuit_breakers: message({
       per_host_thresholds: listOf(message({ max_connections: whole(0, UINT32) })),
     }),
+    outlier_detection: message({ max_ejection_percent: whole(0, 100) }),
+    common_lb_config: message({ healthy_panic_threshold: message({ value: whole(0, 100) }) }),
     load_assignment: message(
       {
         cluster_name: text,
@@ -84,7 +86,13 @@ describe('Envoy cluster config', () => {
   it.each(['envoy-ring-hash', 'envoy-maglev'])(
     'conforms to the Envoy API schema for %s',
     (preset) => {
-      const config = poolConfig({ servers: SERVERS, preset, maxConnections: 9, name: 'null.1' });
+      const config = poolConfig({
+        servers: SERVERS,
+        preset,
+        maxConnections: 9,
+        name: 'null.1',
+        ejects: true,
+      });
       if (Array.isArray(config)) throw new Error(config[0]?.message);
       const document = parse(config.text) as unknown;
       expect(isBootstrap(document), ajv.errorsText(isBootstrap.errors)).toBe(true);

@@ -7,6 +7,7 @@ import {
 import type { Problem } from '../../../../../../src/domain/common/problem';
 import { presets } from '../../../../../../src/domain/rings/placement/presets';
 import type { Server } from '../../../../../../src/domain/rings/placement/types';
+import { generateFiles, sampleFacts } from '../configSupport';
 
 const SERVERS: Server[] = [
   { address: '10.0.0.1:11211', weight: 2, zone: 'east' },
@@ -77,6 +78,22 @@ describe('pool configuration', () => {
     const maglev = textOf({ servers: SERVERS.slice(0, 1), preset: 'envoy-maglev' });
     expect(maglev).toContain('type: STATIC');
     expect(maglev).toContain('table_size: 65537');
+  });
+
+  it.each([
+    ['twemproxy-ketama', /auto_eject_hosts: true/],
+    ['haproxy-consistent', / check$/m],
+    ['nginx-consistent', /max_conns=\d+;/],
+    ['envoy-maglev', /outlier_detection/],
+  ])('ejects failed servers of a cache, but not of a data store, with %s', (preset, ejection) => {
+    const ejecting = (['cache', 'metadata', 'queue', 'database'] as const).filter((name) => {
+      const facts = sampleFacts(name);
+      const input = { ...facts.input, pool: { ...facts.input.pool, preset, presetOptions: {} } };
+      const file = generateFiles({ ...facts, input }).find(({ path }) => path.startsWith('pool/'));
+      expect(file).toBeDefined();
+      return ejection.test(file?.text ?? '');
+    });
+    expect(ejecting).toEqual(['cache']);
   });
 
   it('can be generated only for presets of supported proxies', () => {
