@@ -41,7 +41,7 @@ describe('zkw plan', () => {
     const { code, stdout } = await zkwInProcess(['plan', sample('search')]);
     expect(code).toBe(0);
     expect(stdout).toMatch(/^Run 3 servers with \d+ cores, \d+ GiB and a \d+ GiB SSD each\.$/m);
-    expect(stdout).toMatch(/^Holds [\d.]+ times this load .* it lasts until \d{4}-\d\d\.$/m);
+    expect(stdout).toMatch(/^Holds [\d.]+× this load .* it lasts until \d{4}-\d\d\.$/m);
     expect(stdout).toMatch(/^Servers +3 voters +Survives the loss of one of 3 zones$/m);
     expect(stdout).not.toContain('Downtime per year');
     const details = await zkwInProcess(['plan', sample('search'), '--details']);

@@ -94,11 +94,7 @@ function describeHeadroom(
   const holds =
     factor < 1.1
       ? l10n.t('Holds just this load; {0}.', bottleneck)
-      : l10n.t(
-          'Holds {0} times this load by using up its margins; {1}.',
-          formatFactor(factor),
-          bottleneck,
-        );
+      : l10n.t('Holds {0}× this load without margins; {1}.', formatFactor(factor), bottleneck);
   if (months === undefined) return holds;
   return l10n.t(
     '{0} At {1} growth per year, it lasts {2}.',

@@ -58,7 +58,7 @@ describe('the answer of a plan', () => {
 
   it('rounds the headroom down, and names what runs out', () => {
     expect(report(WRITES).answer.headroom).toBe(
-      'Holds 4.9 times this load by using up its margins; request throughput runs out first.',
+      'Holds 4.9× this load without margins; request throughput runs out first.',
     );
   });
 
