@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { sumOf } from '../../../common/arithmetic';
+import { sum, sumOf } from '../../../common/arithmetic';
 import { capitalize } from '../../../common/language';
 import { formatCount, short } from '../../../common/numbers';
 import type { RuleFinding, RuleOutcome } from '../../../findings/rule';
@@ -192,6 +192,9 @@ export function recentlyStarted(observations: ServerObservations): RuleOutcome[]
   return [finding, ...gaps];
 }
 
+/** Clients that lose their server reconnect within this time. */
+const WAVE_MS = 1_500;
+
 const connectsOf = ({ totals }: ServerSample): number | undefined => totals.connects;
 
 /** Reports clients that keep opening sessions. They are gone too soon to be in any client list. */
@@ -215,7 +218,10 @@ export function sessionStorm(observations: ServerObservations): RuleOutcome[] {
     ),
   );
   const high = rates.filter((rate) => rate >= SESSION_STORM);
-  if (high.length < SUSTAINED_SAMPLES) return gaps;
+  // A rollout causes extra samples, so one wave of reconnections can fill several short ones.
+  const spans = samples.slice(1).map(({ at }, index) => at - (samples[index]?.at ?? at));
+  const highMs = sum(spans.filter((_, index) => (rates[index] ?? 0) >= SESSION_STORM));
+  if (high.length < SUSTAINED_SAMPLES || highMs < Math.min(WAVE_MS, sum(spans))) return gaps;
   const finding: RuleFinding = {
     severity: 'warning',
     title: l10n.t('Clients open {0} sessions per second', short(high.at(-1) ?? 0)),

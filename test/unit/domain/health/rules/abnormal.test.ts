@@ -141,6 +141,19 @@ it('warns of a steady stream of sessions, but not of one wave of reconnections',
   expect([storm, wave].map((seen) => grade('session-storm', seen))).toEqual(['warning', '']);
 });
 
+it('does not take one wave for a storm because it was sampled often', () => {
+  const seen = observeThree(5, (index) => ({
+    values: { connection_request_count: 40 * Math.min(index, 3) },
+  }));
+  const sampledAt = (...times: number[]) =>
+    grade('session-storm', {
+      ...seen,
+      samples: seen.samples.map((sample, index) => ({ ...sample, at: times[index] ?? NaN })),
+    });
+  expect(sampledAt(0, 200, 400, 600, 5_000)).toBe('');
+  expect(sampledAt(0, 500, 1_000, 1_500, 5_000)).toBe('warning');
+});
+
 it('sees a stream of sessions that pauses for the last sample', () => {
   const seen = observeThree(5, (index) => ({
     values: { connection_request_count: 40 * Math.min(index, 3) },
