@@ -6,6 +6,7 @@ import {
   memberAt,
   type MemberSample,
   roleOf,
+  sampleOf,
 } from '../../health/monitoring/ensembleSample';
 import { latestEpoch } from '../../health/monitoring/ensembleWindow';
 import { haveSameCreator } from '../../health/monitoring/selfReport';
@@ -96,7 +97,12 @@ export function readStatus(
   }
   if (role !== 'follower' && role !== 'observer') return 'unknown';
   if (listDiverged({ samples, model, now: sample.at }).includes(server)) return 'diverged';
-  const isCounted = !following.includes(server) || (counted ?? Infinity) > following.length;
+  // A leader that has led since its start reports an old list, with voters that no longer count.
+  const { voters = model.voters, syncedFollowers = 0 } = sampleOf(model.leader)?.gauges ?? {};
+  const isCounted =
+    !following.includes(server) ||
+    (counted ?? Infinity) > following.length ||
+    (voters < model.voters && syncedFollowers >= following.length);
   const isCurrent = (zxidOf(server) ?? -1n) >= highestZxid(before.members);
   return selfReportOf(server)?.hasCommitted && isCurrent && isCounted ? 'synced' : 'lagging';
 }

@@ -109,13 +109,17 @@ export function describeRisks(steps: readonly RolloutStep[]): string[] {
  * Returns the silent servers that a running one still lists, and that the user could therefore
  * declare gone. A new server that awaits its first start is in no list yet.
  */
-export const listMissing = (state: RolloutState, gone: readonly number[] = []): RolloutState =>
-  state.filter(
+export function listMissing(state: RolloutState, gone: readonly number[] = []): RolloutState {
+  const { list } = state.find(({ status }) => status === 'leading') ?? {};
+  // A removed server that returns has an old list, which doesn't count.
+  const members = state.filter((one) => isServerUp(one) && (!list || hasMember(list, one.id)));
+  return state.filter(
     (server) =>
       !isServerUp(server) &&
       !gone.includes(server.id) &&
-      state.some((other) => isServerUp(other) && hasMember(other.list ?? [], server.id)),
+      members.some((other) => hasMember(other.list ?? [], server.id)),
   );
+}
 
 /**
  * Says what to do in the state that a rollout stopped in, the most urgent first.

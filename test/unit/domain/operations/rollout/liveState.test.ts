@@ -39,6 +39,14 @@ describe('the status of a follower', () => {
     expect(readStatus(samples, 1, false)).toBe('lagging');
   });
 
+  it('is counted although the leader’s old list has a voter that has left', () => {
+    const status = (quorum_size: number, synced_followers: number) => {
+      const values = { quorum_size, synced_followers, synced_non_voting_followers: 1 };
+      return readStatus(watch(server(1), server(2), server(3, {}, values)), 1, false);
+    };
+    expect([status(2, 2), status(2, 1), status(3, 2)]).toEqual(['synced', 'lagging', 'lagging']);
+  });
+
   it('is not synced if Health finds that its data differs', () => {
     const status = (first: MemberSample) =>
       readStatus(watch(first, server(2), server(3)), 1, false);

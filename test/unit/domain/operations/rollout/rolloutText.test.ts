@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import {
   describeRisks,
   describeWayOut,
+  listMissing,
 } from '../../../../../src/domain/operations/rollout/rolloutText';
 import type { RolloutGoal, RolloutServer } from '../../../../../src/domain/rollout/state';
 import { ensembleOf, observe, toMembership } from '../../rollout/ensembleSupport';
@@ -59,4 +60,15 @@ describe('the advice at a stop', () => {
       /^[^\n]*by hand[^\n]*voters 1, 2, 4 [^\n]*$/,
     );
   });
+});
+
+it('does not miss a retired server that only a returning stray lists', () => {
+  const voters = (...ids: number[]) => ids.map((id) => ({ id, isVoter: true }));
+  const missing = (...leaders: number[]) =>
+    listMissing([
+      { id: 1, label: '1', status: 'leading', list: voters(...leaders), isStale: false },
+      { id: 2, label: '2', status: 'outside', list: voters(1, 2, 3), isStale: false },
+      { id: 3, label: '3', status: 'down', isStale: false },
+    ]).map(({ id }) => id);
+  expect([missing(1), missing(1, 2)]).toEqual([[], [3]]);
 });
