@@ -161,7 +161,7 @@ export const connections = (scene: () => Scene) =>
       await quickInput.pick('Name');
       await answer('Name of the connection', 'Bob');
       await quickInput.pick('Authentication');
-      await quickInput.pick('User and password');
+      await quickInput.pick('Digest user and password');
       await answer('Username for', 'bob');
       await answer('Password for', PASSWORD);
       await quickInput.pick('Access');

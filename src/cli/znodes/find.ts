@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { formatCount } from '../../domain/common/numbers';
 import { decodeUtf8 } from '../../domain/common/textCoding';
 import { countZnodes } from '../../services/znodes/changes/changeText';
-import { findZnodes } from '../../services/znodes/subtree/findZnodes';
+import { describeUnsearched, findZnodes } from '../../services/znodes/subtree/findZnodes';
 import { defineCommand, JSON_LINES_OPTION, type OptionValues, UsageError } from '../shared/command';
 import {
   CONNECTION,
@@ -11,7 +11,14 @@ import {
   PATH,
   withEnsemble,
 } from '../shared/ensemble';
-import { formatName, print, printJson, printSummary, singleLine } from '../shared/output';
+import {
+  formatName,
+  print,
+  printError,
+  printJson,
+  printSummary,
+  singleLine,
+} from '../shared/output';
 import { progress } from '../shared/progress';
 import { startReading, UnreadableReporter } from './subtreeReading';
 
@@ -53,11 +60,13 @@ export const command = defineCommand({
     return withEnsemble(connection, values, async (client, ensemble) => {
       await startReading(client, top);
       let found = 0;
+      let unsearched = 0;
       for await (const { znode, value, inName, inValue } of findZnodes(client, top, query, {
         rules: [],
         max: Infinity,
         in: values.name === undefined ? 'values' : 'names',
         onProgress: (znodes) => progress.add(znodes),
+        onUnsearched: () => unsearched++,
         onClosed: unreadable.listen(ensemble),
         rateLimiter: createRateLimiter(ensemble),
       })) {
@@ -69,6 +78,7 @@ export const command = defineCommand({
           await printMatch(znode.path, line + 1, lines[line] ?? '');
         }
       }
+      if (unsearched > 0) printError(describeUnsearched(unsearched));
       printSummary(
         l10n.t('Searched {0}; matching: {1}', countZnodes(progress.count), formatCount(found)),
       );

@@ -84,7 +84,9 @@ export async function searchZnodes(request: ReadRequest): Promise<object> {
   if (text === '') throw new UserError(l10n.t('Enter the text to search for.'));
   // Returning value lines would require checking each znode's ACL. Matching names does not.
   const where = includesLevel(connection.level, 'protected') ? {} : { in: 'names' as const };
-  const options = { rateLimiter, rules: decodeRules, max: 1, ...where };
+  let valuesNotSearched = 0;
+  const onUnsearched = () => valuesNotSearched++;
+  const options = { rateLimiter, rules: decodeRules, max: 1, onUnsearched, ...where };
   const wanted = (decodeName(text) ?? text).toLowerCase();
   const matches = await withFollowerReader(session, async (client) => {
     const found: object[] = [];
@@ -99,5 +101,9 @@ export async function searchZnodes(request: ReadRequest): Promise<object> {
     }
     return found;
   });
-  return { searched: where.in ?? 'names and values', matches };
+  return {
+    searched: where.in ?? 'names and values',
+    matches,
+    ...(valuesNotSearched > 0 && { valuesNotSearched }),
+  };
 }

@@ -180,6 +180,8 @@ export interface ChangePlan<Outcome extends WriteCounts = ApplyOutcome> {
   readonly refused: readonly Refusal[];
   /** The deletions come from a source that may be truncated, and this can't be checked. */
   readonly isSourceUnverified?: boolean;
+  /** A znode that another client deleted while the plan was made, so its subtree is in use. */
+  readonly vanished?: ZPath | undefined;
   /** A copy's source is on another connection, where different users are routine. */
   readonly isFromElsewhere?: boolean;
   /** For plans too large to hold their values, whose drafts have empty `data`: reads a new value. */

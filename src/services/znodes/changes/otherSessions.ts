@@ -4,12 +4,12 @@ import type { Hazard } from '../../../domain/applications/common/hazard';
 import { listNames } from '../../../domain/applications/common/text';
 import { classifyEphemeral } from '../../../domain/applications/curator/contenders';
 import { groupBy } from '../../../domain/common/groupBy';
-import { summarizePaths } from '../../../domain/znodes/displayName';
+import { displayName, summarizePaths } from '../../../domain/znodes/displayName';
 import { formatSessionId } from '../../../domain/znodes/format';
 import { parseSequence } from '../../../domain/znodes/names';
 import { baseName, parentPath, type ZPath } from '../../../domain/znodes/path';
 import type { ZkReader } from '../../../zk/api/client';
-import type { PlannedDelete, ChangeTarget } from './changePlan';
+import type { ChangePlan, PlannedDelete, ChangeTarget } from './changePlan';
 import type { ResolvedChanges } from './resolvePlan';
 import type { Stop } from './stop';
 
@@ -57,6 +57,18 @@ export function findSessionHazards(
       remedy: l10n.t('To remove an ephemeral znode safely, stop its client.'),
     };
   });
+}
+
+/** Short-lived ephemeral znodes can be gone before a scan reads their owner. */
+export function findChurnHazards({ vanished }: Pick<ChangePlan, 'vanished'>): Hazard[] {
+  if (vanished === undefined) return [];
+  const path = parentPath(vanished) ?? vanished;
+  const effect = l10n.t(
+    '{0} is in use: another client is deleting its children.',
+    displayName(path),
+  );
+  const remedy = l10n.t('Stop that client first.');
+  return [{ application: 'ZooKeeper', severity: 'warning', path, effect, remedy }];
 }
 
 /** Every lock and election recipe uses either sequential znodes or one znode with a telling name. */

@@ -10,7 +10,7 @@ import type { ChangePlan, WriteCounts, ApplyOptions, ChangeTarget } from './chan
 import { describeRefusals } from './changeText';
 import { checkHazards, findNewHazards, recheckBeforeWrites, type GuardVerdict } from './hazards';
 import { findPermissionLosses, type PermissionLoss } from './lockout';
-import { findRecreated, findSessionHazards } from './otherSessions';
+import { findChurnHazards, findRecreated, findSessionHazards } from './otherSessions';
 import { resolvePlan, type ResolvedChanges } from './resolvePlan';
 import {
   findUndoLimits,
@@ -99,6 +99,7 @@ export async function reviewChange<Outcome extends WriteCounts>(
     rateLimiter,
   );
   const hazards = [...verdict.hazards, ...findSessionHazards(changes, target, verdict.hazards)];
+  if (hazards.length === 0) hazards.push(...findChurnHazards(plan));
   const undoLimits = findUndoLimits(changes, target);
   const unrestorable = sumOf([...undoLimits], ([why, paths]) =>
     why === 'restricted' ? 0 : paths.length,

@@ -180,7 +180,12 @@ export function describeUndo({ undo, undoLimits, target }: Review): string[] {
         l10n.t('You can undo the rest for a week, but not what applications do meanwhile.'),
       ];
     case 'impossible':
-      return [...limits, l10n.t('You can’t undo this.')];
+      return [
+        ...limits,
+        undoLimits.has('hidden')
+          ? l10n.t('You may not be able to undo this.')
+          : l10n.t('You can’t undo this.'),
+      ];
     case 'dataLoss':
       return [l10n.t('You can’t undo this: restoring the znodes does not bring the data back.')];
     case 'off':
@@ -205,6 +210,11 @@ function describeUndoLimit(why: UndoLimit, names: string): string {
       );
     case 'noPermission':
       return l10n.t('Undo cannot revert {0}: you won’t have permission.', names);
+    case 'hidden':
+      return l10n.t(
+        'Since ZooKeeper 3.8.4 and 3.9.2, undo needs read permission on {0}, which you won’t have.',
+        names,
+      );
     case 'tooLarge':
       return l10n.t('Undo cannot restore {0}: {1}.', names, describeTooLarge());
     case 'restricted':

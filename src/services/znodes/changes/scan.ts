@@ -70,6 +70,8 @@ export interface SubtreeScan {
   readonly roots: readonly ZPath[];
   /** The given paths that do not exist, including nested ones. */
   readonly missing: readonly ZPath[];
+  /** The first znode that another client deleted during the scan. */
+  readonly vanished?: ZPath | undefined;
   /** The znodes grouped by depth, parents first. */
   readonly levels: readonly (readonly ScannedZnode[])[];
   readonly counts: ScanCounts;
@@ -117,6 +119,7 @@ class Scanner {
   private readonly acls = new Map<string, readonly AclEntry[]>();
   private readonly obstacles: Obstacle[] = [];
   private obstacleCount = 0;
+  private vanished: ZPath | undefined;
   private readonly limit: number;
 
   constructor(
@@ -146,6 +149,7 @@ class Scanner {
     return {
       roots: present,
       missing: [...missing, ...(await this.findMissingBelow(roots, paths))],
+      vanished: this.vanished,
       levels,
       counts,
       obstacles,
@@ -159,8 +163,13 @@ class Scanner {
     const levels: ScannedZnode[][] = [];
     const ancestors: ScannedZnode[] = [];
     const { rateLimiter } = this.options;
+    const onVanished = (path: ZPath): void => void (this.vanished ??= path);
     try {
-      for await (const found of readTree(this.client, root, { rateLimiter, acl: true })) {
+      for await (const found of readTree(this.client, root, {
+        rateLimiter,
+        acl: true,
+        onVanished,
+      })) {
         const { path, depth, stat, error } = found;
         if (error) this.handleReadError(found, error);
         // Skip znodes whose stat is unreadable.

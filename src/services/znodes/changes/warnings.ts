@@ -47,6 +47,8 @@ export type UndoLimit =
   | 'ephemeral'
   | 'noAcl'
   | 'noPermission'
+  /** A new znode that we can't read. Newer servers hide its stat, so undo can't identify it. */
+  | 'hidden'
   | 'tooLarge'
   | 'restricted';
 
@@ -154,8 +156,8 @@ export function findUndoLimits(
   };
   for (const { path, acl } of creates) {
     aclOfParent.set(path, acl);
-    const isHidden = permits(acl, PERMISSIONS.read, who) === false;
-    if (isHidden || isDeniedBelow(path, PERMISSIONS.delete)) limits.add('noPermission', path);
+    if (isDeniedBelow(path, PERMISSIONS.delete)) limits.add('noPermission', path);
+    else if (permits(acl, PERMISSIONS.read, who) === false) limits.add('hidden', path);
   }
   for (const { path, data, acl, expected } of updates) {
     if (data && !fitsRequest(client, chroot + path, expected.dataLength)) {

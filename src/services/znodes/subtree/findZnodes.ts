@@ -2,8 +2,10 @@ import { createContext, Script, type Context } from 'node:vm';
 import * as l10n from '@vscode/l10n';
 import { codeOf } from '../../../base/assert';
 import { UserError } from '../../../base/userError';
-import { decodeUtf8 } from '../../../domain/common/textCoding';
+import { formatCount } from '../../../domain/common/numbers';
+import { decodeUtf8, encodeUtf8 } from '../../../domain/common/textCoding';
 import { baseName, type ZPath } from '../../../domain/znodes/path';
+import { decodeText } from '../../../domain/znodes/text';
 import { decodeValue, type DecodedValue } from '../../../domain/znodes/values/decode';
 import { findInValue } from '../../../domain/znodes/values/escapes';
 import type { DecodeRule } from '../../../domain/znodes/values/rules';
@@ -27,7 +29,7 @@ export interface ZnodeMatches {
   readonly inValue: readonly TextMatch[];
   /** Whether the value has the text only percent-encoded, so that it can't simply be replaced. */
   readonly isPercentEncoded: boolean;
-  /** The decoded value; undefined if it is empty or wasn't read. */
+  /** The value as it was searched; undefined if it is empty or wasn't read. */
   readonly value: DecodedValue | undefined;
 }
 
@@ -40,7 +42,13 @@ export interface FindOptions extends Pick<
   readonly in?: 'names' | 'values';
   /** Maximum number of matches per znode. */
   readonly max: number;
+  /** Called for each value that can't be searched, because it is binary or unreadable. */
+  readonly onUnsearched?: () => void;
 }
+
+/** Says how many values `onUnsearched` reported. */
+export const describeUnsearched = (count: number): string =>
+  l10n.t('Binary or unreadable values not searched: {0}.', formatCount(count));
 
 /**
  * Searches a subtree in tree order. Rejects with a `SyntaxError` if the query is an invalid regular
@@ -50,7 +58,7 @@ export async function* findZnodes(
   client: ZkReader,
   start: ZPath,
   query: SearchQuery,
-  { rules, in: where, max, ...options }: FindOptions,
+  { rules, in: where, max, onUnsearched, ...options }: FindOptions,
 ): AsyncGenerator<ZnodeMatches> {
   const pattern = compileSearch(query);
   const encoded = compileEncodedSearch(query);
@@ -60,8 +68,9 @@ export async function* findZnodes(
   const find = (znode: FoundZnode): ZnodeMatches[] => {
     const { path, data } = znode;
     const inName = where === 'values' ? [] : findInText(baseName(path), encoded ?? pattern, max);
-    const value = data && data.length > 0 ? decodeValue(path, data, rules, zlibCodecs) : undefined;
+    const value = data?.length ? orLatin1(decodeValue(path, data, rules, zlibCodecs)) : undefined;
     const text = value?.form === 'text' ? decodeUtf8(value.bytes) : undefined;
+    if (where !== 'names' && text === undefined && znode.stat?.dataLength !== 0) onUnsearched?.();
     // A regular expression describes the stored text, and its groups are written back as they are.
     const exact = query.isRegex
       ? findInText(text ?? '', pattern, max)
@@ -80,6 +89,17 @@ export async function* findZnodes(
     const search = (): ZnodeMatches[] => group.filter(isIncluded).flatMap(find);
     yield* query.isRegex ? withRegexTimeout(search) : search();
   }
+}
+
+/**
+ * Reads text in an unknown encoding as Latin-1, which finds at least its ASCII parts. It stays
+ * read-only, because the encoding is a guess.
+ */
+function orLatin1(value: DecodedValue): DecodedValue {
+  if (value.form === 'text' || decodeUtf8(value.bytes) !== undefined) return value;
+  const bytes = encodeUtf8(Buffer.from(value.bytes).toString('latin1'));
+  if (decodeText(bytes) === undefined) return value;
+  return { ...value, form: 'text', bytes, readOnly: 'binary' };
 }
 
 const TIMEOUT_MS = 1_000;

@@ -41,6 +41,8 @@ export interface ReadTreeOptions {
   ) => readonly string[];
   /** Called for each znode that has an `error`, even if the consumer ignores that field. */
   readonly onClosed?: ((path: ZPath, error: ZkError) => void) | undefined;
+  /** Called for each znode that was listed, but deleted before it could be read. */
+  readonly onVanished?: (path: ZPath) => void;
   /** Called with the number of znodes in a batch, once the consumer has handled it. */
   readonly onProgress?: ((znodes: number) => void) | undefined;
 }
@@ -335,6 +337,7 @@ class TreeTraversal {
       if (!ZkError.is(error, 'NoNode') || visit.path === this.start) throw error;
       visit.siblings.recordSize(0);
       visit.outcome = 'deleted';
+      this.options.onVanished?.(visit.path);
     }
   }
 

@@ -27,8 +27,7 @@ export function methodItems(): PickItem<AuthMethod>[] {
   return [
     { label: l10n.t('No credentials'), value: 'none' },
     {
-      label: l10n.t('User and password'),
-      description: l10n.t('digest'),
+      label: l10n.t('Digest user and password'),
       detail: l10n.t('Kept in this machine’s secret storage.'),
       value: 'digest',
     },

@@ -34,6 +34,7 @@ export function whyNotReplaceable(found: ZnodeMatches): string | undefined {
   if (found.isPercentEncoded) return l10n.t('percent-encoded, not replaced');
   if (inValue.every(({ isKept }) => isKept)) return l10n.t('escaped, not replaced');
   if (znode.stat && isEphemeral(znode.stat)) return l10n.t('ephemeral, not replaced');
+  if (value?.readOnly === 'binary') return l10n.t('unknown encoding, not replaced');
   if (value?.readOnly || isServerManaged(znode.path)) return l10n.t('read-only, not replaced');
   return undefined;
 }

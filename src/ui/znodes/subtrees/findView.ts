@@ -10,7 +10,11 @@ import { compileSearch } from '../../../domain/znodes/values/search';
 import type { FindQuery, FromFindPage, ToFindPage } from '../../../protocol/find';
 import { countZnodes } from '../../../services/znodes/changes/changeText';
 import { countSubtree } from '../../../services/znodes/subtree/countSubtree';
-import { findZnodes, type ZnodeMatches } from '../../../services/znodes/subtree/findZnodes';
+import {
+  describeUnsearched,
+  findZnodes,
+  type ZnodeMatches,
+} from '../../../services/znodes/subtree/findZnodes';
 import { withFollowerReader } from '../../../services/znodes/subtree/followers';
 import { RateLimiter } from '../../../zk/api/rateLimiter';
 import { setContext } from '../../shared/host/commands';
@@ -252,6 +256,7 @@ class Search {
   private state: 'running' | 'complete' | 'full' | 'stopped' = 'running';
   private total: number | undefined;
   private searched = 0;
+  private unsearched = 0;
   private readonly found = { matches: 0, znodes: 0, bytes: 0 };
   /** The znodes that we have no permission to search. */
   readonly unreadable: ZPath[] = [];
@@ -290,6 +295,7 @@ class Search {
       rules: decodeRules(),
       max: MAX_MATCHES,
       onProgress: countSearched,
+      onUnsearched: () => this.unsearched++,
       onClosed: (closed: ZPath) => void this.unreadable.push(closed),
     };
     try {
@@ -318,13 +324,14 @@ class Search {
 
   /** The status line: the progress while the search runs, and then its outcome. */
   describe(): string {
-    const { state, total, searched } = this;
+    const { state, total, searched, unsearched } = this;
     if (state === 'running') {
       return total === undefined
         ? l10n.t('{0} znodes searched', formatCount(searched))
         : l10n.t('{0} of {1} znodes searched', formatCount(searched), formatCount(total));
     }
-    const text = this.describeResults();
+    const results = this.describeResults();
+    const text = unsearched > 0 ? `${results} ${describeUnsearched(unsearched)}` : results;
     if (state === 'stopped') return l10n.t('Stopped. {0}', text);
     if (state === 'complete') return text;
     return l10n.t('{0} There are more. Narrow your search to see them.', text);

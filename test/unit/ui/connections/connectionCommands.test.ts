@@ -498,7 +498,7 @@ describe('add', () => {
   const digest: Answer[] = [
     moreOptions('zk9'),
     ...[...pick('Name'), ...enter('Größe EU')],
-    ...[...pick('Authentication', 'User and password'), ...enter('bob', 'pw')],
+    ...[...pick('Authentication', 'Digest user and password'), ...enter('bob', 'pw')],
     SAVE,
     'yes',
   ];

@@ -39,6 +39,7 @@ export function planDelete(scan: SubtreeScan): ChangePlan<DeleteOutcome & WriteC
     updates: [],
     deletes: levels.flat(),
     refused: [],
+    vanished: scan.vanished,
     async apply({ deletes }, options) {
       const outcome = await deleteTree({ levels: groupByDepth(deletes), obstacles }, options);
       return { ...outcome, created: 0, updated: 0, isUnknown: outcome.unknown > 0 };

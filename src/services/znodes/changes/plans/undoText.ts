@@ -19,7 +19,10 @@ export function describeChange({ kind, paths }: JournaledChange): string {
     case 'delete':
       return l10n.t('Deleted {0}', name);
     case 'copy':
-      return l10n.t('Copied {0} to {1}', ...formatEndpoints(paths));
+      // The journal has no source path for a copy between connections.
+      return paths[0] === paths[1]
+        ? l10n.t('Copied to {0} from another connection', formatEndpoints(paths)[1])
+        : l10n.t('Copied {0} to {1}', ...formatEndpoints(paths));
     case 'move':
       return l10n.t('Moved {0} to {1}', ...formatEndpoints(paths));
     case 'sync':

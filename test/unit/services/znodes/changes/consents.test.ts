@@ -12,6 +12,7 @@ import {
   planSetAcl,
   planSetData,
 } from '../../../../../src/services/znodes/changes/plans/updatePlan';
+import { describeUndo } from '../../../../../src/services/znodes/changes/reviewText';
 import { kafkaTree, solrTree } from '../../../../fixtures/applications';
 import { bytes, path } from '../../../../integration/engineSupport';
 import { planOrThrow } from '../../../../integration/znodes/editCopySupport';
@@ -68,6 +69,30 @@ describe('the consents of a change', () => {
     expect(await consentsOf(undo())).toEqual([]);
     await race.ours.apply(await set('/broken', '{}'));
     expect(await consentsOf(undo())).toEqual([]);
+  });
+
+  it('cover a subtree whose children vanish during the scan', async () => {
+    await race.ours.create('/app', '/app/kept');
+    await createEphemeral('/app/brief');
+    const { client } = race.ours;
+    const getChildren = client.getChildren.bind(client);
+    client.getChildren = async (at) => {
+      if (at === '/app/brief') await race.theirs.delete(at, -1);
+      return getChildren(at);
+    };
+    const { consents, hazards } = await review(remove('/app'));
+    expect([consents, hazards[0]?.effect]).toEqual([
+      ['hazard'],
+      expect.stringMatching(/^\/app is in use/),
+    ]);
+  });
+
+  it('do not rule out the undo of an unreadable copy', async () => {
+    await race.ours.create('/a=x');
+    const plan = await overwrite('/a', '/b');
+    const creates = plan.creates.map((create) => ({ ...create, sourceAcl: acl('world:anyone:a') }));
+    const lines = describeUndo(await race.ours.review({ ...plan, creates }));
+    expect(lines).toEqual([expect.stringContaining('3.8.4'), 'You may not be able to undo this.']);
   });
 
   it('cover deletes from an unverified source', async () => {

@@ -136,7 +136,7 @@ describe('editing a connection', () => {
       ['Servers', 'zk1:2181'],
       ['Name', 'Prod'],
       ['Access', 'Read and write'],
-      ['Authentication', 'User and password (bob)'],
+      ['Authentication', 'Digest user and password (bob)'],
       ['SSH or Kubernetes', 'Direct connection'],
       ['Encryption', 'No TLS'],
       ['Prometheus', 'Not set'],

@@ -9,7 +9,7 @@ import {
   SAVE,
 } from '../../../../fakes/wizard';
 
-const DIGEST = pick('Authentication', 'User and password');
+const DIGEST = pick('Authentication', 'Digest user and password');
 const SEVERAL = pick('Authentication', 'Several users and passwords');
 const SASL = pick('Authentication', 'SASL DIGEST-MD5');
 const KERBEROS = pick('Authentication', 'Kerberos');
@@ -161,7 +161,13 @@ describe('SASL DIGEST-MD5', () => {
         SASL,
         enter('bob', 'b'),
         [SAVE, 'yes'],
-        [{ press: 'Edit Credentials' }, { pick: 'User and password' }, 'accept', 'accept', 'yes'],
+        [
+          { press: 'Edit Credentials' },
+          { pick: 'Digest user and password' },
+          'accept',
+          'accept',
+          'yes',
+        ],
       ],
     });
     const warnings = user.asked.filter((text) => text.includes('does not use TLS'));

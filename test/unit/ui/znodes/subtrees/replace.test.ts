@@ -69,6 +69,23 @@ describe('find and replace', () => {
     await replaceAll(request, servicesFor(ui));
   }
 
+  it('searches Latin-1 text without replacing it, and counts binary values', async () => {
+    await client.create('/latin' as ZPath, Buffer.from('# Größe\nurl=db-old\n', 'latin1'));
+    await client.create('/binary' as ZPath, Buffer.from('\0\xffdb-old', 'latin1'));
+    let unsearched = 0;
+    const options = {
+      rateLimiter: new RateLimiter(),
+      rules: [],
+      max: 1,
+      onUnsearched: () => unsearched++,
+    };
+    const results = [];
+    for await (const found of findZnodes(client, ROOT, { text: 'db-old' }, options)) {
+      results.push([found.znode.path, whyNotReplaceable(found)]);
+    }
+    expect([results, unsearched]).toEqual([[['/latin', 'unknown encoding, not replaced']], 1]);
+  });
+
   it('says which escaped matches it leaves alone', async () => {
     await client.create('/escaped' as ZPath, Buffer.from(String.raw`a\/b`));
     expect((await find('a/b')).map(whyNotReplaceable)).toEqual(['escaped, not replaced']);
