@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { describeRestore } from '../../../../../../src/services/znodes/changes/plans/undoText';
+import {
+  describeChange,
+  describeRestore,
+} from '../../../../../../src/services/znodes/changes/plans/undoText';
+import type { JournaledChange } from '../../../../../../src/services/znodes/undo/journal';
 
 test.each([
   [{ created: 2, updated: 1, deleted: 0 }, 'Restored 3 znodes.'],
@@ -8,4 +12,9 @@ test.each([
 ])('describes the undo outcome %j as: %s', (done, text) => {
   const outcome = { ...done, refused: [], remaining: 0, isUnknown: false, stop: undefined };
   expect(describeRestore(outcome)).toBe(text);
+});
+
+test('does not name a source path for a copy between connections', () => {
+  const change = { kind: 'copy', paths: ['/b', '/b'] } as unknown as JournaledChange;
+  expect(describeChange(change)).toBe('Copied to /b from another connection');
 });
