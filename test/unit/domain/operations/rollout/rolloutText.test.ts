@@ -68,7 +68,7 @@ it('does not miss a retired server that only a returning stray lists', () => {
     listMissing([
       { id: 1, label: '1', status: 'leading', list: voters(...leaders), isStale: false },
       { id: 2, label: '2', status: 'outside', list: voters(1, 2, 3), isStale: false },
-      { id: 3, label: '3', status: 'down', isStale: false },
+      { id: 3, label: '3', ...DEAD, isStale: false },
     ]).map(({ id }) => id);
   expect([missing(1), missing(1, 2)]).toEqual([[], [3]]);
 });
