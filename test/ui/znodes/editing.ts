@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { solrTree } from '../../fixtures/applications';
 import type { Kazoo } from '../../tools/kazoo.mjs';
 import { Dialog } from '../support/dialog';
@@ -289,7 +289,10 @@ export const editing = (scene: () => Scene) =>
       const { page, sideBar } = workbench;
       const { kazoo } = scene();
       for (const path of ['/del/other/big', '/del/other/big/a']) await kazoo.create(path, 'data');
-      await kazoo.setAcl('/del/other', ownedBy('kim'));
+      const anyone = (perms: string) => ({ scheme: 'world', id: 'anyone', perms });
+      await kazoo.setAcl('/del/other', [anyone('ra'), ...ownedBy('kim').slice(1)]);
+      // Later features delete everything on this server.
+      onTestFinished(async () => void (await kazoo.setAcl('/del/other', [anyone('cdrwa')])));
       await sideBar.expand('Twin', 'del');
       await sideBar.expand('Twin', 'del', 'other');
       await focus('del', 'other', 'big');
