@@ -9,7 +9,7 @@ import { TestRunner } from 'vitest';
 /** One line of the table that `npm run bench` prints. Both figures are costs: less is better. */
 export interface Row {
   readonly what: string;
-  /** Of both figures, such as "ms" or "µs CPU/znode". */
+  /** The unit of both figures, such as "ms" or "µs CPU/znode". */
   readonly unit: string;
   readonly ours: number;
   /** A peer, a floor or a smaller input, measured in the same run. */

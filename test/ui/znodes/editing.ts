@@ -292,7 +292,9 @@ export const editing = (scene: () => Scene) =>
       const anyone = (perms: string) => ({ scheme: 'world', id: 'anyone', perms });
       await kazoo.setAcl('/del/other', [anyone('ra'), ...ownedBy('kim').slice(1)]);
       // Later features delete everything on this server.
-      onTestFinished(async () => void (await kazoo.setAcl('/del/other', [anyone('cdrwa')])));
+      onTestFinished(async () => {
+        await kazoo.setAcl('/del/other', [anyone('cdrwa')]);
+      });
       await sideBar.expand('Twin', 'del');
       await sideBar.expand('Twin', 'del', 'other');
       await focus('del', 'other', 'big');

@@ -46,6 +46,6 @@ export const silent = (id: number, failure: Failure = 'timeout') =>
 export const withSession = (member: MemberSample, change: Partial<OpenedSelfReport>) =>
   ({ ...member, selfReport: { ...selfReportOf(member), ...change } }) as MemberSample;
 
-/** Returns the server as a new process, which numbers its sessions anew. */
+/** Returns the server as a new process, which has new session IDs. */
 export const restarted = (id: number): MemberSample =>
   withSession(server(id), { sessionId: (BigInt(id) << 56n) + (1n << 30n) });
