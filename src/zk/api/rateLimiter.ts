@@ -22,9 +22,9 @@ export interface RateLimiterOptions {
 export type Lane = 'list' | 'read' | 'write' | 'batch';
 
 /**
- * What an operation is charged, in znodes of a multi-read. A request of its own costs the server
- * about 15 times as much as one of those. Charging 5 keeps another client's write latency within
- * the target of `test/bench/bulk.bench.ts`, and lets a health check finish on large applications.
+ * The charge per operation, in znodes of a multi-read. A single request costs the server about 15,
+ * but is charged 5 so that a health check can finish on large applications.
+ * `test/bench/bulk.bench.ts` measures the effect on another client's write latency.
  */
 const COST: Record<Lane, number> = { batch: 1, read: 5, list: 5, write: 20 };
 

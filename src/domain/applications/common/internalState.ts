@@ -75,7 +75,7 @@ const MAX_SAMPLES = 3;
 
 /**
  * Returns a guard that reports every write to an application's internal state, unless its module
- * knows that it is harmless. A list of known dangers would let through what nobody has thought of.
+ * knows that it is harmless. A list of known dangers would miss the unforeseen ones.
  */
 export const guardStates =
   (...states: readonly InternalState[]) =>

@@ -79,7 +79,7 @@ export const SERVER_TARGETS: readonly ConfigTarget[] = ['zoo', 'myid', 'java', '
 /** Contents of the existing files, by path. */
 export type ExistingFiles = ReadonlyMap<string, string>;
 
-/** What the generator of any target may need besides the plan. */
+/** The inputs of a target's generator, other than the plan. */
 export interface TargetOptions {
   /** The plan's file name, for header comments. */
   readonly planFile: string;

@@ -5,7 +5,7 @@ import type { EnsembleShape } from '../../../../../src/domain/capacity/plan/ense
 import { chooseMachine } from '../../../../../src/domain/capacity/plan/machine';
 import { GIB, MIB } from '../../../../../src/domain/common/numbers';
 
-/** What the models estimate, and what the plan states (0 if nothing). Sizes are in GiB. */
+/** The models' estimates and the plan's stated values (0 if unset). Sizes are in GiB. */
 const BASE = {
   ...{ neededHeap: 1, recommendedHeap: 2, neededDisk: 10, recommendedDisk: 30 },
   ...{ peakCores: 0.25, restartCores: 0, neededCores: 0.5, voters: 3, observers: 0, sessions: 0 },

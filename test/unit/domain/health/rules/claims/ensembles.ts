@@ -22,7 +22,7 @@ export interface Change {
   readonly list?: number[];
   /** How its session differs from one that committed at time 0. */
   readonly session?: Partial<OpenedSelfReport>;
-  /** What we have instead of a session. */
+  /** Replaces the default self-report. */
   readonly selfReport?: SelfReport | undefined;
   readonly address?: Partial<Pick<MemberSample, 'id' | 'isShared' | 'isDiscovered'>>;
 }
