@@ -19,8 +19,9 @@ const OPEN = { scheme: 'world', id: 'anyone', permissions: 31 };
 const AUTH = { scheme: 'auth', id: '', permissions: 31 };
 const BOB = { credentials: [{ scheme: 'digest', auth: bytes('bob:secret') }] };
 const EVE = { credentials: [{ scheme: 'digest', auth: bytes('eve:secret') }] };
-const MULTI = 14;
-/** Enough 16 kB znodes to exceed one request: copying takes 6 requests and deleting takes 7. */
+/** The opcodes of `create`, `multi` and `create2`. */
+const WRITES = [1, 14, 15];
+/** Enough 16 kB znodes to exceed one request: copying takes 132 writes and deleting takes 7. */
 const LARGE = 130;
 
 let server: ZkServer;
@@ -65,13 +66,13 @@ const undo = async (by = editing): Promise<void> => {
   expect((await by.restore(await by.plan())).stop).toBeUndefined();
 };
 
-/** A client behind a proxy that counts transactions. */
-async function behindProxy(onMulti: (number: number, proxy: Proxy) => void): Promise<Editing> {
+/** A client behind a proxy that counts write requests. */
+async function behindProxy(onWrite: (number: number, proxy: Proxy) => void): Promise<Editing> {
   const proxy = await startProxy(server);
   const proxied = new Editing((await connected(proxy.connectString)).client);
-  let transactions = 0;
+  let writes = 0;
   proxy.onRequest = ({ type }) => {
-    if (type === MULTI) onMulti(++transactions, proxy);
+    if (WRITES.includes(type)) onWrite(++writes, proxy);
   };
   return proxied;
 }
@@ -325,8 +326,8 @@ describe('a move stops without losing data when', () => {
     proxied.dispose();
   });
 
-  test.each(effort([1, 5], [1, 3, 5, 9]))(
-    'the connection is lost at request %i, and repeating the move finishes it',
+  test.each(effort([60, 135], [2, 60, 132, 133, 135]))(
+    'the connection is lost at write %i, and repeating the move finishes it',
     async (at) => {
       const before = await fill(LARGE, (index) => `${index}${'z'.repeat(16_000)}`);
       const proxied = await behindProxy((number, proxy) => {
