@@ -49,6 +49,15 @@ async function proxy(...addresses: string[]): Promise<string> {
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
+/** Replaces the members and the client port in a server's `zoo.cfg`, and turns `reconfig` off. */
+async function rewriteConfig({ dataDir }: { dataDir: string }, added: string[]): Promise<void> {
+  const file = join(dataDir, '../zoo.cfg');
+  const lines = (await readFile(file, 'utf8'))
+    .split('\n')
+    .filter((line) => !/^(server\.|dynamicConfigFile|clientPort|reconfigEnabled)/.test(line));
+  await writeFile(file, [...lines, ...added].join('\n'));
+}
+
 const HEALTHY = { code: 0, alarms: [], open: [] };
 const addresses = (): string[] => ensemble.servers.map(({ connectString }) => connectString);
 
@@ -109,20 +118,18 @@ describe('the claims, with only srvr allowed', () => {
       async () => {
         const ports = await freePorts(6);
         await Promise.all(ensemble.servers.map((server) => server.kill()));
-        for (const { dataDir, port } of ensemble.servers) {
-          const file = join(dataDir, '../zoo.cfg');
-          const lines = (await readFile(file, 'utf8'))
-            .split('\n')
-            .filter(
-              (line) => !/^(server\.|dynamicConfigFile|clientPort|reconfigEnabled)/.test(line),
-            );
+        for (const server of ensemble.servers) {
           const members = ensemble.servers.map(
             ({ id }) => `server.${id}=127.0.0.1:${ports[2 * id - 2]}:${ports[2 * id - 1]}`,
           );
-          const own = [`clientPort=${port}`, 'clientPortAddress=127.0.0.1', 'leaderServes=no'];
+          const own = [
+            `clientPort=${server.port}`,
+            'clientPortAddress=127.0.0.1',
+            'leaderServes=no',
+          ];
           // Only ruok shows that a leader without clients has started.
           own.push('4lw.commands.whitelist=ruok');
-          await writeFile(file, [...lines, ...members, ...own].join('\n'));
+          await rewriteConfig(server, [...members, ...own]);
         }
         await Promise.all(ensemble.servers.map((server) => server.start('listening')));
         const followers = async () =>
@@ -133,4 +140,26 @@ describe('the claims, with only srvr allowed', () => {
         expect(await check(...addresses())).toEqual(HEALTHY);
       },
     );
+});
+
+it('ignores the old list that the leader has in its znode after an offline resize', async () => {
+  const resized = await startEnsemble(3);
+  onTestFinished(() => resized.stop());
+  const kept = resized.servers.slice(0, 2);
+  const ports = await freePorts(4);
+  const members = kept.map(
+    ({ id, connectString }) =>
+      `server.${id}=127.0.0.1:${ports[2 * id - 2]}:${ports[2 * id - 1]};${connectString}`,
+  );
+  await Promise.all(resized.servers.map((server) => server.kill()));
+  for (const server of kept) await rewriteConfig(server, members);
+  await Promise.all(kept.map((server) => server.start('serving')));
+  const { connectString: leader } = await resized.leader();
+  const znode = await zkwInProcess(['get', leader, '/zookeeper/config']);
+  expect(znode.stdout).toContain('server.3=');
+  const twoVoters = { code: 1, alarms: ['One failure can stop the ensemble'], open: [] };
+  expect(await check(...kept.map(({ connectString }) => connectString))).toEqual(twoVoters);
+  expect(await check(leader)).toEqual(twoVoters);
+  const preview = await zkwInProcess(['restart', leader, '--json']);
+  expect(JSON.parse(preview.stdout)).toMatchObject({ verdict: 'consent' });
 });

@@ -2,7 +2,7 @@ import { messageOf } from '../../../base/assert';
 import type { Logger } from '../../../base/logger';
 import { isWildcardAddress } from '../../../domain/common/serverLine';
 import type { EnsembleSample } from '../../../domain/health/monitoring/ensembleSample';
-import { creatorOf } from '../../../domain/health/monitoring/selfReport';
+import { creatorOf, keyOfList } from '../../../domain/health/monitoring/selfReport';
 import {
   type ConfiguredMember,
   type DynamicConfig,
@@ -19,7 +19,7 @@ import type { ConnectionRoute } from '../../../zk/sessions';
 import type { AdminAccess } from './adminAccess';
 import { readConf } from './conf';
 import { exchangeOptions, type ReadOptions } from './readServer';
-import type { SelfReports } from './selfReports';
+import type { ReportedList, SelfReports } from './selfReports';
 import type { TrustedHosts } from './trustedHosts';
 
 /** The part of the client that monitoring needs. */
@@ -62,7 +62,7 @@ export class Members {
   private foundAt = -Infinity;
   /** The configuration that the members came from. */
   private text: string | undefined;
-  private leaderList: DynamicConfig | undefined;
+  private leader: ReportedList | undefined;
   private isComparing = false;
   /** Incremented by `forget`, so an in-flight read doesn't mark the cache as fresh again. */
   private generation = 0;
@@ -113,11 +113,12 @@ export class Members {
     const { generation } = this;
     try {
       const text = await this.readConfig(options);
-      const list = parseDynamicConfig(text);
       if (text !== (this.text ?? text)) {
         this.options.selfReports.forget();
-        this.leaderList = undefined;
+        this.leader = undefined;
       }
+      const read = parseDynamicConfig(text);
+      const list = (this.leader?.outdatedKey === keyOfList(read) && this.leader.list) || read;
       await trustedHosts.locate();
       this.configured = await this.remapAddresses(this.withLeaders(list.members), options);
       this.isConnectString = false;
@@ -160,15 +161,15 @@ export class Members {
   }
 
   /** Reconsiders the addresses, after the servers have given their self-reports. */
-  relearn(leader: DynamicConfig | undefined): void {
-    this.leaderList = leader;
+  relearn(leader: ReportedList | undefined): void {
+    this.leader = leader;
     this.generation++;
     this.foundAt = -Infinity;
   }
 
   /** Adds the members that the leader has, but our session's server doesn't know. */
   private withLeaders(members: readonly ConfiguredMember[]): ConfiguredMember[] {
-    const added = this.leaderList?.members.filter(
+    const added = this.leader?.list?.members.filter(
       ({ id }) => !members.some((one) => one.id === id),
     );
     return [...members, ...(added ?? [])];

@@ -71,7 +71,10 @@ export class EnsembleSampler implements Disposable {
   private timer: ReturnType<typeof setTimeout> | undefined;
   private inFlight: Promise<Reading> | undefined;
   private readonly members: Members;
-  private readonly selfReports = new SelfReports(() => this.now());
+  private readonly selfReports: SelfReports = new SelfReports(
+    () => this.now(),
+    () => this,
+  );
   private readonly answered = new Set<string>();
   private readonly trustedHosts: TrustedHosts;
 
@@ -155,7 +158,7 @@ export class EnsembleSampler implements Disposable {
     if (!(await this.selfReports.refresh(targets, scope, this.abort.signal))) return false;
     const { leader } = modelEnsemble(sample);
     const selfReport = leader && this.selfReports.get(leader.address);
-    this.members.relearn(selfReport?.kind === 'opened' ? selfReport.list : undefined);
+    this.members.relearn(selfReport?.kind === 'opened' ? selfReport : undefined);
     return true;
   }
 

@@ -13,6 +13,7 @@ import {
 import { latestEpoch } from '../../../domain/health/monitoring/ensembleWindow';
 import {
   type SelfReport,
+  creatorOf,
   hasSlowCommits,
   haveSameCreator,
   keyOfList,
@@ -20,15 +21,28 @@ import {
 } from '../../../domain/health/monitoring/selfReport';
 import { displayName } from '../../../domain/znodes/displayName';
 import { ROOT } from '../../../domain/znodes/path';
-import { type DynamicConfig, parseDynamicConfig } from '../../../zk/admin/dynamicConfig';
+import {
+  type DynamicConfig,
+  type KnownServer,
+  parseDynamicConfig,
+} from '../../../zk/admin/dynamicConfig';
 import type { ZkClient } from '../../../zk/api/client';
 import { ZkError } from '../../../zk/api/errors';
+import type { AdminAccess } from './adminAccess';
+import { readConf } from './conf';
 import { explainSessionError } from './failure';
+import type { ReadOptions } from './readServer';
 
-/** A self-report whose member list still has its addresses. */
+/** A server's member list, with its addresses. */
+export interface ReportedList {
+  readonly list: DynamicConfig | undefined;
+  /** The `keyOfList` of `/zookeeper/config`, if that is outdated and `list` is from `conf`. */
+  readonly outdatedKey?: string;
+}
+
 export type FullSelfReport =
   | Exclude<SelfReport, OpenedSelfReport>
-  | (OpenedSelfReport & { readonly list: DynamicConfig | undefined });
+  | (OpenedSelfReport & ReportedList);
 
 /** An address to open sessions on. It takes several to notice a load balancer. */
 export interface SelfReportTarget {
@@ -39,6 +53,13 @@ export interface SelfReportTarget {
   readonly createClient: () => ZkClient;
   /** Whether that client lacks passwords that the connection has. */
   readonly isWithheld: boolean;
+}
+
+/** What it takes to send commands to the servers. */
+interface ServerAccess {
+  readonly servers: readonly KnownServer[];
+  readonly admin: AdminAccess;
+  readonly readOptions: ReadOptions;
 }
 
 /** `unsettled` adds the servers that have not given us a session, however recently we tried. */
@@ -98,7 +119,10 @@ export class SelfReports {
   private previous: EnsembleSample | undefined;
   private activeAt = -Infinity;
 
-  constructor(private readonly now: () => number) {}
+  constructor(
+    private readonly now: () => number,
+    private readonly access: () => ServerAccess,
+  ) {}
 
   get(address: string): FullSelfReport | undefined {
     const selfReport = this.selfReports.get(address);
@@ -164,7 +188,10 @@ export class SelfReports {
   private async visit(target: SelfReportTarget, signal: AbortSignal): Promise<void> {
     const { address } = target;
     const before = this.selfReports.get(address);
-    let selfReport = await readSelfReport(target, this.now, signal);
+    let selfReport = await this.correctList(
+      address,
+      await readSelfReport(target, this.now, signal),
+    );
     let isShared = false;
     for (let count = 1; count < target.sessions && selfReport.kind === 'opened'; count++) {
       const next = await readSelfReport({ ...target, isTimed: false }, this.now, signal);
@@ -184,6 +211,34 @@ export class SelfReports {
     this.visits.set(address, { at: this.now(), failures });
     this.selfReports.set(address, { ...selfReport, isWithheld: target.isWithheld });
     if (selfReport.kind === 'opened' && selfReport.hasCommitted) this.activeAt = selfReport.at;
+  }
+
+  /**
+   * A server that leads right after its start, as after an outage, has its snapshot's old list in
+   * `/zookeeper/config` until it has been a follower. Its `conf` has the list that it runs with.
+   */
+  private async correctList(address: string, selfReport: FullSelfReport): Promise<FullSelfReport> {
+    if (selfReport.kind !== 'opened' || !selfReport.list) return selfReport;
+    const outdatedKey = keyOfList(selfReport.list);
+    const before = this.selfReports.get(address);
+    // One lost reply must not bring the old list back.
+    const isKnown = before?.kind === 'opened' && before.outdatedKey === outdatedKey;
+    if (isKnown && haveSameCreator(before, selfReport))
+      return { ...selfReport, list: before.list, outdatedKey };
+    const { servers, admin, readOptions } = this.access();
+    const server = servers.find((one) => one.address === address);
+    const member = memberAt(this.previous, address);
+    if (!server || !member || roleOf(member) !== 'leader') return selfReport;
+    const conf = await readConf(server, admin, readOptions).catch(() => undefined);
+    // Behind a load balancer, another server may have answered.
+    if (
+      conf?.kind !== 'known' ||
+      Number(conf.value.get('serverId')) % 256 !== creatorOf(selfReport)
+    )
+      return selfReport;
+    const list = parseDynamicConfig([...conf.value].map((entry) => entry.join('=')).join('\n'));
+    const isSame = list.members.length === 0 || keyOfList(list) === outdatedKey;
+    return isSame ? selfReport : { ...selfReport, list, outdatedKey };
   }
 }
 

@@ -36,9 +36,6 @@ interface TargetParts {
   readonly local: LocalFolder | undefined;
 }
 
-const toMembership = (lines: ServerLines): RolloutMembership =>
-  [...lines].map(([id, { role }]) => ({ id, isVoter: role !== 'observer' }));
-
 /** A plan's members as the end state of a rollout. */
 export class ApplyTarget implements RolloutTarget {
   readonly key: string;
@@ -55,7 +52,7 @@ export class ApplyTarget implements RolloutTarget {
     this.shortfall = parts.shortfall;
     this.live = collectLines(running.lines);
     this.unconfirmed = [...members.keys()].filter((id) => !this.live.has(id));
-    const membership = toMembership(members);
+    const membership = [...members].map(([id, { role }]) => ({ id, isVoter: role !== 'observer' }));
     this.goal = membership.length > 0 ? { membership, method, gone } : undefined;
     this.addresses = [...members].flatMap(([id, line]) => {
       const name = sampler.route.tls ? 'secureClientPort' : 'clientPort';
@@ -87,11 +84,6 @@ export class ApplyTarget implements RolloutTarget {
     if (!local) return false;
     const { settings } = await local.compare(server.id, members, await readReported(server));
     return settings.length > 0;
-  }
-
-  async readList(server: LiveServer): Promise<RolloutMembership | undefined> {
-    const lines = collectLines((await readReported(server))?.conf ?? []);
-    return lines.size > 0 ? toMembership(lines) : undefined;
   }
 
   async prepareStep(step: RolloutStep): Promise<ServerChange | undefined> {

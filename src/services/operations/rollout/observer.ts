@@ -56,7 +56,8 @@ export class RolloutObserver {
     const isAllowed = (host: string, address: string): boolean =>
       this.isPlanned(host) || route.isAllowed(host, address);
     this.readOptions = { ...readOptions, signal, isAllowed, connectedTo: undefined };
-    this.selfReports = new SelfReports(readOptions.now);
+    const access = { servers: this.servers, admin: sampler.admin, readOptions: this.readOptions };
+    this.selfReports = new SelfReports(readOptions.now, () => access);
     this.named = knownServers(route.connectString, []).map(({ address }) => address);
   }
 

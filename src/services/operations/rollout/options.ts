@@ -1,5 +1,5 @@
 import type { RolloutProgress } from '../../../domain/operations/rollout/progress';
-import type { RolloutGoal, RolloutMembership, RolloutStep } from '../../../domain/rollout/state';
+import type { RolloutGoal, RolloutStep } from '../../../domain/rollout/state';
 import type { KnownServer } from '../../../zk/admin/dynamicConfig';
 import type { HostPort } from '../../../zk/api/connectString';
 import type { ReadOptions } from '../../health/monitor/readServer';
@@ -37,8 +37,6 @@ export interface RolloutTarget {
   isStale?(server: LiveServer): Promise<boolean | undefined>;
   /** Returns what changes in the server's files. It is called just before each step. */
   prepareStep?(step: RolloutStep): Promise<ServerChange | undefined>;
-  /** Reads the list that a server runs with from its `conf`. Undefined if it doesn't answer. */
-  readList?(server: LiveServer): Promise<RolloutMembership | undefined>;
   /** Commits `step.list`, with a version check. */
   reconfig?(step: Extract<RolloutStep, { action: 'reconfig' }>, signal: AbortSignal): Promise<void>;
   /** Returns what still differs after the last step, in localized sentences. */

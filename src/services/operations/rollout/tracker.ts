@@ -252,7 +252,7 @@ export class RolloutTracker {
         this.pending = undefined;
       }
     }
-    note.list = (await this.readList(id, status)) ?? note.list;
+    note.list = readMembership(model, id) ?? note.list;
     const isWanted =
       this.goal.membership.some((one) => one.id === id) && this.named?.includes(id) !== false;
     const isStale = isWanted && ((await this.readIsStale(id)) ?? note.isRestarted !== true);
@@ -261,20 +261,6 @@ export class RolloutTracker {
     // A stop command that succeeds may have only frozen the process.
     const hang = isSilent && !isKnownDown && server.failure === 'timeout' && { mayBeHung: true };
     return { id, label: this.observer.labelOf(id), status, ...hang, list, sentList, isStale };
-  }
-
-  /**
-   * A server that leads right after its start, as after an outage, has its snapshot's old list in
-   * `/zookeeper/config` until it has been a follower. Its `conf` has the true one.
-   */
-  private async readList(id: number, status: RolloutState[number]['status']) {
-    const { target } = this.options;
-    const { model } = this.observer;
-    const live = this.liveServer(id);
-    const leads = status === 'leading' || serverWithId(model, id) === model.leader;
-    const reported = readMembership(model, id);
-    if (!leads || !live || !target.readList || target.goal?.method !== 'restarts') return reported;
-    return (await target.readList(live)) ?? this.notes.get(id)?.list ?? reported;
   }
 
   /** A server that dies in its step may have the step's list in its files already. */
