@@ -157,6 +157,13 @@ const ACTIONS: [
     },
   ],
   [
+    /^Check df -h and df -i/,
+    async ({ lab, runOnDisk }) => {
+      const { stdout } = await runOnDisk('df', '--output=pcent,ipcent', lab.file(N, 'data'));
+      expect(stdout.match(/\d+%/g)?.map((used) => used === '100%')).toEqual([true, false]);
+    },
+  ],
+  [
     /free up space outside version-2/,
     (scene) => rm(scene.data('ballast')).then(() => scene.lab.start(N)),
   ],
