@@ -109,7 +109,9 @@ describe.each(Object.entries(PROXIES))('a pool generated for %s', (_, proxy) => 
 
   it('moves only the keys of a failed server, if it is a cache', () =>
     withFailedServer(true, async (owners, askAll) => {
-      const expected = owners.map((owner) => (owner === FAILED ? expect.any(Number) : owner));
+      const expected = owners.map((owner): unknown =>
+        owner === FAILED ? expect.any(Number) : owner,
+      );
       await expect.poll(askAll).toEqual(expected);
     }));
 

@@ -72,7 +72,7 @@ async function behindProxy(onWrite: (number: number, proxy: Proxy) => void): Pro
   const proxied = new Editing((await connected(proxy.connectString)).client);
   let writes = 0;
   proxy.onRequest = ({ type }) => {
-    if (WRITES.includes(type)) onWrite(++writes, proxy);
+    if (type !== 'connect' && WRITES.includes(type)) onWrite(++writes, proxy);
   };
   return proxied;
 }

@@ -118,7 +118,7 @@ export class Members {
         this.leader = undefined;
       }
       const read = parseDynamicConfig(text);
-      const list = (this.leader?.outdatedKey === keyOfList(read) && this.leader.list) || read;
+      const list = this.leader?.outdatedKey === keyOfList(read) ? (this.leader.list ?? read) : read;
       await trustedHosts.locate();
       this.configured = await this.remapAddresses(this.withLeaders(list.members), options);
       this.isConnectString = false;
