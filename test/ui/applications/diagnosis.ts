@@ -95,8 +95,9 @@ export const diagnosis = (scene: () => Scene) =>
         .toBe('SolrCloud · 2 of 3 nodes live');
       await expect.poll(() => badge('Sandbox', 'solr')).toBe('1');
       await expect.poll(() => badge('Sandbox')).toBe('1');
-      // The inventory's members come and go, which would move the rows below from under the pointer.
-      await tree.rowByPath('Sandbox', 'services', 'inventory');
+      // The sandbox opens on the inventory, and expanding that would undo an earlier collapse.
+      await tree.rowByPath('Sandbox', 'services', 'inventory', 'inventory-1');
+      // Its members come and go, which would move the rows below from under the pointer.
       await tree.collapse('Sandbox', 'services');
       const color = (row: Locator) =>
         row.locator('.label-name').evaluate((label) => getComputedStyle(label).color);
