@@ -120,8 +120,9 @@ describe('zkw apply', { timeout: 600_000 }, () => {
           const env = { ...process.env, ...site.env };
           const child = spawn(process.execPath, [program, ...apply, '--clients-moved'], { env });
           let output = '';
-          child.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()));
-          child.stderr.resume().once('data', () => {
+          for (const stream of [child.stdout, child.stderr])
+            stream.on('data', (chunk: Buffer) => (output += chunk.toString()));
+          child.stderr.once('data', () => {
             setTimeout(() => child.kill('SIGKILL'), random.below(4_000));
           });
           const [code] = (await once(child, 'close')) as [number | null];

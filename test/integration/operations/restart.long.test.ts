@@ -140,18 +140,21 @@ test('refuses while another voter is down or frozen', async () => {
   expect(stdout).toContain(`Server ${second.id} is not serving.`);
 });
 
-test('does not take a server that rejoins after a freeze for a restarted one', async () => {
-  const freeze = async (server: ZkServer) => {
-    server.freeze();
-    // The fault itself: long enough for the leader to drop the server, and for two queries to time out.
-    await sleep(12_000);
-    server.resume();
-  };
-  const { args, first } = await setUp(3, freeze, 10);
-  const { code, stdout } = await zkw([...args, '--step-timeout', '25s', `${first.id}`]);
-  expect(stdout).toContain(`The command succeeded, but server ${first.id} did not restart`);
-  expect(code).toBe(1);
-});
+// The leader drops the server in both freezes, but only in the longer one do two queries time out.
+test.each([3, 12])(
+  'does not take a rejoin after a freeze of %d s for a restart',
+  async (seconds) => {
+    const freeze = async (server: ZkServer) => {
+      server.freeze();
+      await sleep(1_000 * seconds);
+      server.resume();
+    };
+    const { args, first } = await setUp(3, freeze, 10);
+    const { code, stdout } = await zkw([...args, '--step-timeout', '25s', `${first.id}`]);
+    expect(stdout).toContain(`The command succeeded, but server ${first.id} did not restart`);
+    expect(code).toBe(1);
+  },
+);
 
 test('keeps a release that crashes after a while from reaching a second server', async () => {
   const { args, acted, first } = await setUp(3, async (server) => {

@@ -84,18 +84,30 @@ function countPings(before: ServerSample, after: ServerSample): number | undefin
  * `ServerMetrics` lasts for the life of the process.
  */
 export function breakBetween(before: ServerSample, after: ServerSample): Break | undefined {
-  const keys = Object.keys(before.totals) as (keyof Totals)[];
-  const fallen = keys.filter((key) =>
-    decreased(countIn(before.totals[key]), countIn(after.totals[key])),
-  );
+  const fallen = listFallen(before.totals, after.totals);
   const isYounger = decreased(before.uptimeMs, after.uptimeMs);
   if (!isYounger && fallen.length === 0) return undefined;
-  const keptProcessMetrics = fallen.every(
-    (key) => key === 'packetsReceived' || key === 'packetsSent',
-  );
-  if (keptProcessMetrics && wasElection(before, after)) return 'elected';
+  if (!fallen.some(lastsForProcess) && wasElection(before, after)) return 'elected';
   return isYounger ? 'restarted' : 'reset';
 }
+
+/**
+ * Tells a restart (true) from a mere rejoin (false) by the counters that last for the life of the
+ * process. Returns undefined if they show neither, as without `mntr` and the AdminServer.
+ */
+export function isNewProcess(before?: Totals, after?: Totals): boolean | undefined {
+  if (!before || !after) return undefined;
+  if (listFallen(before, after).some(lastsForProcess)) return true;
+  return decreased(after.elections?.count, before.elections?.count) ? false : undefined;
+}
+
+const listFallen = (before: Totals, after: Totals): (keyof Totals)[] =>
+  (Object.keys(before) as (keyof Totals)[]).filter((key) =>
+    decreased(countIn(before[key]), countIn(after[key])),
+  );
+
+const lastsForProcess = (key: keyof Totals): boolean =>
+  key !== 'packetsReceived' && key !== 'packetsSent';
 
 /** Whether the role changed, the epoch advanced, or the server's election counter increased. */
 function wasElection(before: ServerSample, after: ServerSample): boolean {

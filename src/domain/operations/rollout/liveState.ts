@@ -9,7 +9,9 @@ import {
   sampleOf,
 } from '../../health/monitoring/ensembleSample';
 import { latestEpoch } from '../../health/monitoring/ensembleWindow';
+import type { Totals } from '../../health/monitoring/sample';
 import { haveSameCreator } from '../../health/monitoring/selfReport';
+import { isNewProcess } from '../../health/monitoring/serverWindow';
 import { listDiverged } from '../../health/rules/claims/sameData';
 import { isSameList, votesIn } from '../../rollout/stages';
 import type { RolloutServer, RolloutStep, RolloutMembership } from '../../rollout/state';
@@ -22,13 +24,15 @@ export interface PendingAction {
   /** A session that the server opened just before, in decimal. */
   readonly sessionId: string | undefined;
   readonly epoch: number | undefined;
+  /** The server's counters just before. */
+  readonly totals?: Totals | undefined;
   /** Whether the step itself causes an election. */
   readonly elects?: boolean;
   /** Whether a program has reported success. */
   isCarriedOut?: boolean;
   /** Whether the server has been seen not to run since. */
   wasDown?: boolean;
-  /** Whether it has been silent without refusing connections, as a frozen process is. */
+  /** Whether it has been silent without refusing connections, like a frozen process or a lost host. */
   wasPaused?: boolean;
   /** Whether its command ended before the server stopped, which leaves no process to wait for. */
   isInDoubt?: boolean;
@@ -132,6 +136,7 @@ export function hasHappened(
     at,
     sessionId,
     epoch,
+    totals,
     elects = false,
     isCarriedOut = false,
     wasDown = false,
@@ -150,7 +155,7 @@ export function hasHappened(
   if (!selfReport) return wasDown && server.kind !== 'answered';
   if (haveSameCreator({ ...selfReport, at, sessionId: BigInt(sessionId) }, selfReport))
     return false;
-  if (wasDown || wasPaused) return wasDown;
   // A command that restarts the leader by mistake succeeds too.
-  return (isCarriedOut && elects) || readEpoch(model) === epoch;
+  const isExplained = !wasPaused && ((isCarriedOut && elects) || readEpoch(model) === epoch);
+  return wasDown || (isNewProcess(totals, sampleOf(server)?.totals) ?? isExplained);
 }

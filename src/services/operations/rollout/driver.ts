@@ -19,6 +19,8 @@ export interface ServerAction {
   readonly change?: ServerChange | undefined;
   /** Reports a local process that carries it out, so that a later rollout can wait for it. */
   readonly onSpawn?: (pid: number) => void;
+  /** Reports proof that the server's old process has ended. */
+  readonly onStopped?: () => void;
 }
 
 /** One way to start, restart and stop servers. The engine verifies the result on the servers. */

@@ -54,7 +54,7 @@ export class KubectlDriver implements RolloutDriver {
     this.checked = now;
   }
 
-  async act({ step }: ServerAction, signal: AbortSignal): Promise<void> {
+  async act({ step, onStopped }: ServerAction, signal: AbortSignal): Promise<void> {
     const before = this.checked ?? (await readPods(this.group, signal));
     this.checked = undefined;
     if (this.applyStage) await this.applyStage(this.checkStage(stageFor(step, before)), signal);
@@ -96,6 +96,8 @@ export class KubectlDriver implements RolloutDriver {
     });
     await runKubectlIn(this.group, ['delete', `--raw=${path}`, '--filename=-'], { input, signal });
     await this.waitFor(signal, ({ podOf }) => podOf(step.id)?.metadata.uid !== uid);
+    // A deleted pod's address drops connections, which looks the same as a frozen server.
+    onStopped?.();
   }
 
   async isDown(id: number, signal: AbortSignal): Promise<boolean> {

@@ -202,12 +202,14 @@ class Rollout {
       tracker.child = pid;
       this.save().catch(() => {}); // reported by the next save
     };
+    const onStopped = (): void => void (pending.wasDown = true);
+    const host = tracker.observer.hostOf(step.id);
     const over = new AbortController();
     const signal = AbortSignal.any([tracker.signal, over.signal]);
     const act = async () =>
       step.action === 'reconfig'
         ? target.reconfig?.(step, signal)
-        : driver.act({ step, host: tracker.observer.hostOf(step.id), change, onSpawn }, signal);
+        : driver.act({ step, host, change, onSpawn, onStopped }, signal);
     try {
       await this.awaitResult(pending, act(), isDue);
     } catch (error) {

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../../base/userError';
 import { highestZxid } from '../../../domain/health/monitoring/disagreements';
-import { selfReportOf } from '../../../domain/health/monitoring/ensembleSample';
+import { sampleOf, selfReportOf } from '../../../domain/health/monitoring/ensembleSample';
 import {
   haveSameCreator,
   type OpenedSelfReport,
@@ -173,11 +173,13 @@ export class RolloutTracker {
   begin(step: RolloutStep): PendingAction {
     const { model } = this.observer;
     const { status } = this.state.find(({ id }) => id === step.id) ?? {};
+    const server = serverWithId(model, step.id);
     return (this.pending = {
       step,
       at: Date.now(),
-      sessionId: selfReportOf(serverWithId(model, step.id))?.sessionId.toString(),
+      sessionId: selfReportOf(server)?.sessionId.toString(),
       epoch: readEpoch(model),
+      totals: sampleOf(server)?.totals,
       elects: status === 'leading' || step.consent !== undefined,
       wasDown: status === 'down',
     });

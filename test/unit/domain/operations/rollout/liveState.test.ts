@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { modelEnsemble } from '../../../../../src/domain/health/monitoring/ensembleModel';
-import type { MemberSample } from '../../../../../src/domain/health/monitoring/ensembleSample';
+import {
+  type MemberSample,
+  sampleOf,
+} from '../../../../../src/domain/health/monitoring/ensembleSample';
 import {
   hasHappened,
   type PendingAction,
@@ -220,6 +223,22 @@ describe('a step has happened', () => {
     ['it had no session, and joined by itself', false, server(1), 'synced', started],
   ])('for a restart, if %s: %s', (_, expected, first, status, evidence) => {
     expect(happened(restart, first, status, evidence)).toBe(expected);
+  });
+
+  it.each([
+    ['its host rebooted in silence', true, 1, 2, { wasPaused: true }],
+    ['its new process took part in more elections', true, 2, 2, elected],
+    ['it rejoined without falling silent', false, 2, 51, { isCarriedOut }],
+    ['its counters show neither', false, 1, 51, { wasPaused: true }],
+  ])('for a restart with counters, if %s: %s', (_, expected, elections, connects, evidence) => {
+    const counters = (count: number, requests: number) => ({
+      cnt_election_time: count,
+      sum_election_time: 200,
+      connection_request_count: requests,
+    });
+    const totals = sampleOf(server(1, {}, counters(1, 50)))?.totals;
+    const now = restarted(1, counters(elections, connects));
+    expect(happened(restart, now, 'synced', { totals, ...evidence })).toBe(expected);
   });
 
   it.each<[string, boolean, MemberSample | undefined, Status, Partial<PendingAction>]>([

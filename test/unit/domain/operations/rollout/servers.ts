@@ -47,5 +47,5 @@ export const withSession = (member: MemberSample, change: Partial<OpenedSelfRepo
   ({ ...member, selfReport: { ...selfReportOf(member), ...change } }) as MemberSample;
 
 /** Returns the server as a new process, which has new session IDs. */
-export const restarted = (id: number): MemberSample =>
-  withSession(server(id), { sessionId: (BigInt(id) << 56n) + (1n << 30n) });
+export const restarted = (id: number, values: Values = {}): MemberSample =>
+  withSession(server(id, {}, values), { sessionId: (BigInt(id) << 56n) + (1n << 30n) });
