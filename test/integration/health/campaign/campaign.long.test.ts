@@ -134,7 +134,8 @@ function score(plan: Plan, truth: Truth, checked: Checked): string {
   const claim = first && CLAIM_OF[first.rule];
   const isBlamed =
     (claim !== undefined && truth.claims[claim] !== null && broken.includes(claim)) ||
-    serversIn(first?.title ?? '').some((n) => truth.blamed.includes(n));
+    serversIn(first?.title ?? '').some((n) => truth.blamed.includes(n)) ||
+    (first !== undefined && plan.faults.some(({ name }) => KINDS[name].logRule === first.rule));
   // An unrelated warning, such as one about the restart, must not pass for a detection.
   const isDetected = code !== 0 && (having('confirmed').length < 5 || truth.pace === 'slow');
   if (isDetected) {

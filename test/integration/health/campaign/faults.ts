@@ -14,6 +14,8 @@ export interface Fault {
   readonly start?: (lab: Lab) => Promise<unknown>;
   /** Set if the round must have no load. */
   readonly isIdle?: boolean;
+  /** The log finding that describes this fault. Its title names no server. */
+  readonly logRule?: string;
   /** Applies the fault to server `n`, and for some faults to `other` too. */
   apply(lab: Lab, n: number, other: number): unknown;
 }
@@ -81,6 +83,7 @@ export const FAULTS = {
   'lost log': loseLog(false),
   'lost changes': loseLog(true),
   'full disk': {
+    logRule: 'disk-full',
     async apply(lab, n) {
       const data = lab.file(n, 'data');
       await lab.start(n, { wrapper: ['unshare', '-rm', 'sh', '-c', SMALL_DISK, data] });
@@ -118,8 +121,14 @@ export const FAULTS = {
   'duplicate myid': {
     apply: (lab, n, other) => lab.start(n, { myid: other }),
   },
-  'four members listed': { apply: (lab, n) => lab.start(n, { members: [1, 2, 3, 4] }) },
-  'five members listed': { apply: (lab, n) => lab.start(n, { members: [1, 2, 3, 4, 5] }) },
+  'four members listed': {
+    logRule: 'election-port',
+    apply: (lab, n) => lab.start(n, { members: [1, 2, 3, 4] }),
+  },
+  'five members listed': {
+    logRule: 'election-port',
+    apply: (lab, n) => lab.start(n, { members: [1, 2, 3, 4, 5] }),
+  },
   'two members listed': { apply: (lab, n, other) => lab.start(n, { members: [n, other] }) },
   'no members listed': { apply: (lab, n) => lab.start(n, { members: [] }) },
   'second ensemble': {
@@ -129,6 +138,7 @@ export const FAULTS = {
     },
   },
   'blocked election port': {
+    logRule: 'election-port',
     async apply(lab, n) {
       await lab.block(n, THREE, [3888]);
       await lab.start(n);
