@@ -1,7 +1,6 @@
 /** Explains how much of the hash space a change moves, for the ring page, its export and `zkw move`. */
 import * as l10n from '@vscode/l10n';
 import { greatestCommonDivisor, sum } from '../../common/arithmetic';
-import { isProblems } from '../../common/problem';
 import { displayName } from '../../znodes/displayName';
 import { sharePercent } from './loadLevel';
 import { matchServers } from './matchServers';
@@ -72,7 +71,7 @@ export function explainMovement(before: Placement, after: Placement): Movement &
   });
   const { moved, error } = movement;
   if (error === 0 && [before, after].every(({ lookup }) => lookup.kind === 'rendezvous')) {
-    Object.assign(parts, splitRendezvous(change, moved - parts.removed, parts.removed));
+    Object.assign(parts, splitRendezvous(change, moved - parts.removed));
   }
   const shares = (['removed', 'added', 'reweighted', 'others'] as const)
     .map((kind) => ({ kind, moved: parts[kind] }))
@@ -175,17 +174,33 @@ function classifyFlow({ removed, added, growth }: Change, from: number, to: numb
 
 /**
  * Splits what the kept servers lose under rendezvous hashing, whose exact flows don't say where keys
- * go. Whatever would move even without the added servers is due to the weights.
+ * go. Scores are exponential with the weight as their rate. So with total weights R (removed) and A
+ * (added), the share that goes from removed to added servers is R·A·∫ du / g(u)² over u ≥ 0, where
+ * g(u) = R + A·u + Σ max(old weight, new weight · u) over the kept servers, which is piecewise linear.
  */
-function splitRendezvous(change: Change, lost: number, removed: number) {
-  const { before, after, added, isSamePlacement } = change;
-  const without = after.withServers(after.servers.filter((_, j) => !added.has(j)));
-  const isEmpty = isProblems(without) || change.kept.size === 0;
-  const anyway = isEmpty ? 0 : computeMovement(before, without).moved - removed;
+function splitRendezvous(
+  { before, after, kept, isSamePlacement, ...change }: Change,
+  lost: number,
+) {
+  const weigh = ({ preset, servers }: Placement, indexes: Iterable<number>): number =>
+    sum([...indexes].map((i) => (preset.weighted ? (servers[i]?.weight ?? 1) : 1)));
+  const [gone, fresh] = [weigh(before, change.removed), weigh(after, change.added)];
+  const corners = [...kept]
+    .map(([i, j]) => ({ was: weigh(before, [i]), is: weigh(after, [j]) }))
+    .sort((a, b) => a.was / a.is - b.was / b.is);
+  let [u, g, slope, integral] = [0, gone + weigh(before, kept.keys()), fresh, 0];
+  for (const { was, is } of corners) {
+    const step = was / is - u;
+    integral += step / (g * (g + slope * step));
+    [u, g, slope] = [u + step, g + slope * step, slope + is];
+  }
+  // The last slope is the total weight afterward.
+  const added = fresh / slope - gone * fresh * (integral + 1 / (g * slope));
   return {
-    added: lost - anyway,
-    reweighted: isSamePlacement ? anyway : 0,
-    others: isSamePlacement ? 0 : anyway,
+    added,
+    reweighted: 0,
+    others: 0,
+    [isSamePlacement ? 'reweighted' : 'others']: lost - added,
   };
 }
 

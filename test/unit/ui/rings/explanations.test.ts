@@ -28,6 +28,8 @@ const HASHING = presets.filter(({ policy }) => !policy);
 
 /** Numbered keys would cluster under FNV. Addresses are scattered, and every preset accepts them. */
 const RANDOM_KEYS = Array.from({ length: 3000 }, (_, i) => Buffer.from(sampleKey('address', i)));
+/** Keys for a preset that reads a key as a number, since an address's last digit isn't uniform. */
+const NUMBERS = RANDOM_KEYS.map((_, i) => Buffer.from(String(i)));
 
 const folder = mkdtempSync(join(tmpdir(), 'zkw-explanations-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -218,7 +220,9 @@ describe.each(HASHING.filter(({ assignment }) => !assignment))('a what-if in $id
       const keys =
         afterView.error > 0
           ? RANDOM_KEYS.map((_, i) => Buffer.from(sampleKey(now.keyKind, 33 * i)))
-          : RANDOM_KEYS;
+          : preset.id === 'textbook-modulo'
+            ? NUMBERS
+            : RANDOM_KEYS;
       const seen = { removed: 0, added: 0, reweighted: 0, others: 0 };
       for (const key of keys) {
         const [from, to] = [now, after].map((ring) => ring.servers[ring.ownerOf(key)]);
@@ -234,8 +238,16 @@ describe.each(HASHING.filter(({ assignment }) => !assignment))('a what-if in $id
         expect(Math.abs(claimed - count / keys.length), kind).toBeLessThan(tolerance);
       }
     };
+    const servers = [1, 1, 2, 2].map((weight, i) => ({ address: addressOf(10 + i), weight }));
+    const whatIf = {
+      removed: [],
+      drained: [addressOf(13)],
+      added: [201, 202, 203].map(addressOf),
+      weights: { [addressOf(10)]: 9 },
+    };
     fc.assert(fc.property(scenarios, check), {
       ...RUNS,
+      examples: [[{ servers, whatIf }]],
       numRuns: effort(10, 60),
       endOnFailure: true,
     });
