@@ -64,8 +64,10 @@ const project = (name, include, seconds, workers = 1, zookeeper) => ({
   },
 });
 
-/** Its timeout also bounds the tests that check for linear running time. */
-export const unit = project('unit', ['test/unit/**/*.test.ts'], 60, 2);
+/** It also bounds the tests that check for linear running time. Long runs generate more cases. */
+const UNIT_SECONDS = process.env['ZKW_LONG'] ? 600 : 60;
+
+export const unit = project('unit', ['test/unit/**/*.test.ts'], UNIT_SECONDS, 2);
 
 export default defineConfig({
   test: {
