@@ -35,10 +35,15 @@ async function run({ env }: Site, args: readonly string[], code = 0): Promise<st
 }
 
 /** Applies a list, and checks that exactly its servers run, and that a second run does nothing. */
-async function resize(site: Site, voters: number[], observers: number[] = []): Promise<void> {
+async function resize(
+  site: Site,
+  voters: number[],
+  observers: number[] = [],
+  flags: string[] = [],
+): Promise<void> {
   await site.list(voters, observers);
   const { apply } = await site.plan({ voters: voters.length, observers: observers.length });
-  await run(site, [...apply, '--clients-moved']);
+  await run(site, [...apply, '--clients-moved', ...flags]);
   const list = [...voters, ...observers.map((id) => `${id}o`)].join(' ');
   const ids = [...voters, ...observers];
   expect(await site.lists()).toEqual(Object.fromEntries(ids.map((id) => [id, list])));
@@ -110,6 +115,8 @@ describe('zkw apply', { timeout: 600_000 }, () => {
     it(`finishes a resize although zkw is killed at random (seed ${seed})`, async () => {
       const { site, finish } = await startBusySite({ reconfig });
       const random = new Random(seed);
+      // A run that starts during an election can't see that the members are local.
+      const confirm = ['--confirm', site.server(1).connectString];
       for (const voters of [
         [1, 2, 3, 4, 5],
         [1, 2, 3],
@@ -118,7 +125,11 @@ describe('zkw apply', { timeout: 600_000 }, () => {
         const { apply } = await site.plan({ voters: voters.length });
         for (let kills = 0; kills < 3; kills++) {
           const env = { ...process.env, ...site.env };
-          const child = spawn(process.execPath, [program, ...apply, '--clients-moved'], { env });
+          const child = spawn(
+            process.execPath,
+            [program, ...apply, '--clients-moved', ...confirm],
+            { env },
+          );
           let output = '';
           for (const stream of [child.stdout, child.stderr])
             stream.on('data', (chunk: Buffer) => (output += chunk.toString()));
@@ -128,7 +139,7 @@ describe('zkw apply', { timeout: 600_000 }, () => {
           const [code] = (await once(child, 'close')) as [number | null];
           expect(code ?? 0, output).toBe(0);
         }
-        await resize(site, voters);
+        await resize(site, voters, [], confirm);
       }
       await finish();
     });

@@ -1,8 +1,13 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { silentLogger } from '../../../src/base/logger';
+import { EnsembleSampler } from '../../../src/services/health/monitor/sampler';
+import { readAllReported } from '../../../src/services/operations/rollout/reportedSettings';
+import { startStandalone } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';
+import { closeAll, connected } from '../engineSupport';
 import { zkwInProcess } from '../zkwProcess';
 
 const ALONE = { voters: 1, zones: 1, survivesZoneLoss: false, outageGoalMinutesPerYear: 1e4 };
@@ -33,4 +38,24 @@ it.each([
   const { code, stdout, stderr } = await apply({ voters: 3 }, ...flags);
   expect(stdout + stderr).toContain(reason);
   expect(code).toBe(expected);
+});
+
+it('does not blame the whitelist for a server that stops right after a sample', async () => {
+  const server = await startStandalone();
+  onTestFinished(() => server.stop());
+  onTestFinished(closeAll);
+  const { connectString } = server;
+  const sampler = new EnsembleSampler({
+    connectionId: 'stopping',
+    client: (await connected(connectString)).client,
+    logger: silentLogger,
+    route: { connectString },
+    adminPort: () => 0,
+    intervalMs: () => 60_000,
+  });
+  onTestFinished(() => sampler.dispose());
+  const reading = await sampler.sampleNow();
+  await server.kill();
+  vi.spyOn(sampler, 'sampleNow').mockResolvedValueOnce(reading);
+  expect((await readAllReported(sampler)).silent).toEqual([]);
 });

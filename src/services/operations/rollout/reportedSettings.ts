@@ -37,6 +37,12 @@ export async function readReported({
 
 /** Reads the serving servers' settings by ID, newest list first. A standalone server has ID 0. */
 export async function readAllReported(sampler: EnsembleSampler) {
+  const first = await readAllOnce(sampler);
+  // An election that begins after the sample silences `conf` too. A new sample shows it.
+  return first.silent.length > 0 ? readAllOnce(sampler) : first;
+}
+
+async function readAllOnce(sampler: EnsembleSampler) {
   const { sample } = await sampler.sampleNow();
   const { admin, readOptions } = sampler;
   const all = await Promise.all(
