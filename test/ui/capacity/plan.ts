@@ -6,6 +6,7 @@ import { isLong } from '../../tools/long';
 import { freePorts } from '../../tools/zookeeper/ports.mjs';
 import { Dialog } from '../support/dialog';
 import { disconnectAll, type Scene } from '../support/scene';
+import { unfold } from '../support/sections';
 import type { Workbench } from '../support/workbench';
 
 const CONFIG_COMMAND = 'ZooKeeper: Write Config Files…';
@@ -178,12 +179,15 @@ export const plans = (scene: () => Pick<Scene, 'workbench'>) =>
     // The load test keeps both cores busy for 20 seconds. zkwLoad.test.ts runs a shorter one.
     if (isLong) {
       it('replaces the assumed throughput after a load test on the real servers', async () => {
+        const assumed = workbench.webview().getByText('Throughput is that of a typical server');
+        await unfold(workbench, 'results');
+        await assumed.waitFor();
         await button('Load Test…').click();
         await (await Dialog.find(workbench.page)).press('Start Load Test');
         await expect
           .poll(() => text('local-ensemble.zkplan.json'), { timeout: 80_000, interval: 500 })
           .toContain('"measuredWritesPerSecond"');
-        await workbench.webview().getByText('1 assumption').waitFor();
+        await assumed.waitFor({ state: 'detached' });
         await workbench.notifications.clear();
       }, 120_000);
     }
