@@ -113,6 +113,10 @@ export const isSilent = ({ kind }: MemberSample): boolean =>
 export const failsWith = (member: MemberSample | undefined, failure: Failure): boolean =>
   member?.kind === 'unreachable' && member.failure === failure;
 
+/** Whether the server closed a query's connection without an answer, even if it keeps our session. */
+export const hangsUp = (member: MemberSample | undefined): boolean =>
+  member?.kind === 'connected' || failsWith(member, 'hangUp');
+
 export const selfReportOf = (member: MemberSample | undefined): OpenedSelfReport | undefined =>
   member?.selfReport?.kind === 'opened' ? member.selfReport : undefined;
 

@@ -8,7 +8,7 @@ import type { RuleFinding, RuleOutcome, RuleStep } from '../../../findings/rule'
 import { displayName } from '../../../znodes/displayName';
 import { clientHost } from '../../monitoring/clientSurvey';
 import { modelEnsemble } from '../../monitoring/ensembleModel';
-import { type MemberSample, memberAt } from '../../monitoring/ensembleSample';
+import { hangsUp, type MemberSample, memberAt } from '../../monitoring/ensembleSample';
 import { type ServerObservations, knownValue } from '../../monitoring/observations';
 import type { ServerSample } from '../../monitoring/sample';
 import { memberAddresses, nameServers } from '../../monitoring/serverNames';
@@ -133,8 +133,6 @@ function describeHangUps(
   busiest: BusiestHost | undefined,
 ): RuleFinding | undefined {
   const samples = recentSamples(observations);
-  const hangsUp = (member: MemberSample | undefined): boolean =>
-    member?.kind === 'connected' || (member?.kind === 'unreachable' && member.failure === 'hangUp');
   const isVouchedFor = ({ address }: MemberSample): boolean =>
     samples
       .slice(-1)

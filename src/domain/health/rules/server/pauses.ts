@@ -6,6 +6,7 @@ import type { RuleFinding, RuleOutcome, RuleStep } from '../../../findings/rule'
 import { PAUSE_MS } from '../../../findings/thresholds';
 import {
   type EnsembleSample,
+  hangsUp,
   type MemberSample,
   memberAt,
   roleOf,
@@ -65,7 +66,7 @@ function findSilences(samples: readonly EnsembleSample[], member: MemberSample):
     const ms = spanOf(run) + SAMPLE_TIMEOUT_MS;
     if (before && run.length > 0) pauses.push({ member, wasLeader: leads(before), at, ms, kind });
   };
-  for (const sample of samples) {
+  for (const [index, sample] of samples.entries()) {
     const seen = memberAt(sample, member.address);
     if (seen?.kind === 'unreachable' && seen.failure === 'timeout') {
       const { members } = sample;
@@ -73,6 +74,8 @@ function findSilences(samples: readonly EnsembleSample[], member: MemberSample):
         run.push(sample);
       continue;
     }
+    // A server that wakes up hangs up on the queries that have waited for it.
+    if (hangsUp(seen) && run.at(-1) === samples[index - 1]) continue;
     const after = sampleOf(seen);
     // A server that is stopping or starting can miss one sample.
     const isSameRole = before && after && breakBetween(before, after) === undefined;

@@ -204,6 +204,19 @@ describe('server-paused', () => {
     ]);
   });
 
+  it.each<[Failure[], number]>([
+    [['timeout', 'timeout', 'hangUp'], 1],
+    [['timeout', 'timeout', 'hangUp', 'refused'], 0],
+    [['timeout', 'timeout', 'hangUp', 'hangUp'], 0],
+    [['hangUp'], 0],
+  ])('allows a waking server to hang up on one query: %j', (failures, pauses) => {
+    const script: Script = (index, id) => {
+      const failure = id === 3 ? failures[index - 2] : undefined;
+      return failure ? failing(id, failure) : { values: { cnt_jvm_pause_time_ms: 0 } };
+    };
+    expect(findingsOf('server-paused', observeThree(8, script))).toHaveLength(pauses);
+  });
+
   it('does not add up small delays, or blame the servers for our own network', () => {
     const delayed: Script = (index) => ({
       values: { sum_jvm_pause_time_ms: 1_500 * index, max_jvm_pause_time_ms: 400 },
