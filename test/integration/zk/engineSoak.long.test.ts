@@ -95,6 +95,8 @@ test(
       await random.pick(faults)?.();
       await sleep(50 + random.below(400));
     }
+    // A cut that is still pending could drop the last event, which a server never sends again.
+    for (const side of ['client', 'server'] as const) proxy.cutAfter(side, Infinity);
     proxy.latency(0);
     proxy.resume();
     await proxy.accept();
