@@ -1,6 +1,6 @@
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { setPriority } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -65,10 +65,25 @@ it('reads 200,000 znodes', async () => {
   }
 });
 
+/** Returns the first and the last core that this process may use. Linux only. */
+function chooseTwoCores(): [string, string] {
+  const status = readFileSync('/proc/self/status', 'utf8');
+  const [, first, last] = /^Cpus_allowed_list:\s*(\d+)\b.*\b(\d+)$/m.exec(status) ?? [];
+  if (!first || !last) throw new Error('This benchmark needs two cores.');
+  return [first, last];
+}
+
+/** Returns the arguments with which `taskset` runs Node.js on one core. */
+const nodeOn = (core: string, ...args: string[]) => ['-c', core, process.execPath, ...args];
+
 it('leaves room for another client’s writes at the default rate', async () => {
   const { connectString } = server;
+  // zkw usually runs on another machine. On shared cores, even a process that sends no requests and
+  // has the lowest priority raises the p99 to about 4 ms, so we would be measuring the scheduler.
+  const [serverCore, ownCore] = chooseTwoCores();
+  execFileSync('taskset', ['--all-tasks', '-cp', serverCore, `${server.pid}`]);
   const script = join(import.meta.dirname, 'writeLatency.mjs');
-  const writer = spawn(process.execPath, [script, connectString, '/written']);
+  const writer = spawn('taskset', nodeOn(serverCore, script, connectString, '/written'));
   onTestFinished(() => void writer.kill());
   const latencies: number[] = [];
   const lines = createInterface(writer.stdout).on('line', (ms) => latencies.push(Number(ms)));
@@ -79,9 +94,7 @@ it('leaves room for another client’s writes at the default rate', async () => 
     return quantile(latencies, 0.99);
   };
   const zkw = async (...args: string[]): Promise<void> => {
-    const child = spawn(process.execPath, [program, ...args], { stdio: 'ignore' });
-    // It would usually run on another machine, and not compete for the server's cores.
-    setPriority(child.pid ?? NaN, 19);
+    const child = spawn('taskset', nodeOn(ownCore, program, ...args), { stdio: 'ignore' });
     expect(await once(child, 'exit')).toEqual([0, null]);
   };
   let copies = 0;
