@@ -40,9 +40,13 @@ export function findHeadroom(input: PlanInput, planned: Evaluation): Headroom | 
 function findBottleneck(input: PlanInput, planned: Evaluation, factor: number): string | undefined {
   const grown = evaluateGrown(input, planned, factor);
   if (isProblems(grown)) return l10n.t('the servers are overloaded first');
-  const { pool, goals } = grown;
+  const { pool, goals, sizing } = grown;
   const full = pool?.load.others.find(({ fits }) => !fits(pool.size.survivors));
   if (full) return l10n.t('the pool is limited by {0} first', full.name);
+  // The grown plan derives a longer initLimit, but the servers keep the planned one.
+  const { initLimit, tickTime } = planned.sizing.timeouts;
+  if (sizing.timeouts.followerStartMs > initLimit * tickTime)
+    return l10n.t('initLimit becomes too short first');
   return goals.find(({ isMet, bottleneck }) => !isMet && bottleneck !== undefined)?.bottleneck;
 }
 

@@ -110,7 +110,7 @@ function describeDuration(months: number, now?: number): string {
   if (now === undefined) {
     return months < 24
       ? l10n.t('about {0} months', months)
-      : l10n.t('about {0} years', Math.floor(months / 12));
+      : l10n.t('about {0} years', Math.floor(months / 6) / 2);
   }
   const today = new Date(now);
   const end = new Date(today.getFullYear(), today.getMonth() + months);

@@ -168,6 +168,17 @@ describe('the headroom', () => {
     expect(missed(grown(load, 1.01 * factor))).not.toEqual([]);
   });
 
+  test('ends where a follower can no longer sync within the planned initLimit', () => {
+    const ensemble = { heapBytes: 16 * GIB, diskBytes: 1000 * GIB, snapCount: 100_000 };
+    const planFor = (by: number) => ({ ownLoad: { znodes: Math.round(1e6 * by) }, ensemble });
+    const timeoutsAt = (by: number) => evaluated(planFor(by)).sizing.timeouts;
+    const { factor = NaN, bottleneck } = headroomOf(planFor(1)) ?? {};
+    const { initLimit, tickTime } = timeoutsAt(1);
+    expect(timeoutsAt(0.99 * factor).followerStartMs).toBeLessThan(initLimit * tickTime);
+    expect(timeoutsAt(1.01 * factor).followerStartMs).toBeGreaterThan(initLimit * tickTime);
+    expect(bottleneck).toContain('initLimit');
+  });
+
   test('follows an application whose load grows faster than its size', () => {
     const { factor = NaN, bottleneck } = headroomOf({ uses: { dubbo } }) ?? {};
     expect(bottleneck).toBe('the network runs out first, when all clients restart');

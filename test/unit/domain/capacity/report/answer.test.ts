@@ -66,6 +66,7 @@ describe('the answer of a plan', () => {
     // log 5 / log 2 is 2.32 years, or 27 whole months.
     [1, new Date(2030, 11, 31).getTime(), 'until 2033-03'],
     [1, undefined, 'about 2 years'],
+    [0.5, undefined, 'about 3.5 years'],
     [4, undefined, 'about 11 months'],
     [0.1, 0, 'over 10 years'],
   ])('says how long it lasts at a growth of %d, from %s', (growthPerYear, now, text) => {
