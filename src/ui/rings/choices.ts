@@ -13,7 +13,7 @@ export type RingAction = Extract<
 /** The webview messages that change a ring's settings. */
 type ChoiceMessage = Exclude<
   FromRingPage,
-  RingAction | { type: 'ready' | 'traceKey' | 'suggestWeights' | 'compare' }
+  RingAction | { type: 'ready' | 'preset' | 'traceKey' | 'suggestWeights' | 'compare' }
 >;
 
 /** Applies a webview message to the ring's settings. */
@@ -26,8 +26,6 @@ export function applyMessage(choices: RingChoices, message: ChoiceMessage): Ring
       const members = parseChoice('members', { ...choices.members, consumer: message.consumer });
       return members ? { ...choices, members } : choices;
     }
-    case 'preset':
-      return { ...choices, preset: message.id, options: {} };
     case 'option':
       return { ...choices, options: { ...choices.options, [message.name]: message.value } };
     case 'whatIf':

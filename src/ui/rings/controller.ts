@@ -89,6 +89,8 @@ export class RingController implements Disposable {
   private events: readonly RingEvent[] = [];
   private version = 0;
   private typed = '';
+  /** Trying another placement must not lose this one's options. */
+  private readonly optionsByPreset = new Map<string, RingChoices['options']>();
   private readonly keys: KeyLoader;
   private isFirst = true;
   private isReady = false;
@@ -145,6 +147,12 @@ export class RingController implements Disposable {
       case 'export':
       case 'image':
         return this.context.act(message, this);
+      case 'preset': {
+        const { preset } = resolvePreset(this.current, this.state);
+        this.optionsByPreset.set(preset, this.current.options);
+        const options = this.optionsByPreset.get(message.id) ?? {};
+        return this.choose({ ...this.current, preset: message.id, options });
+      }
       case 'keySource': {
         const { source } = message;
         const count = source && 'list' in source ? source.list.length : 0;

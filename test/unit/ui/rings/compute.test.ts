@@ -306,13 +306,9 @@ describe('membership events', () => {
 });
 
 describe('ring settings', () => {
-  it('applies webview messages and resets the options when the preset changes', () => {
+  it('applies webview messages', () => {
     const members = { connection: 'a', path: '/' };
     const choices = { members, options: { hash: 'md5' }, whatIf: NOTHING };
-    expect(applyMessage(choices, { type: 'preset', id: 'jump' })).toMatchObject({
-      preset: 'jump',
-      options: {},
-    });
     expect(applyMessage(choices, { type: 'setFormat', kind: 'nonsense' }).members).toEqual(members);
     const listed = { ...choices, members: { servers: [{ address: 'a:1' }, { address: 'b:1' }] } };
     expect(applyMessage(listed, { type: 'keepIds' }).members).toEqual({

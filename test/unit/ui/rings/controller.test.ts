@@ -331,6 +331,17 @@ describe('RingController', () => {
     expect(hash()).toBe('md5');
   });
 
+  it("keeps the user's options with their preset while another is tried", async () => {
+    const { controller, last, addresses } = await open();
+    await until(() => expect(addresses()).toHaveLength(2));
+    const { preset } = last();
+    controller.receive({ type: 'option', name: 'hash', value: 'md5' });
+    controller.receive({ type: 'preset', id: 'jump' });
+    expect(controller.choices.options).toEqual({});
+    controller.receive({ type: 'preset', id: preset });
+    expect(controller.choices.options).toEqual({ hash: 'md5' });
+  });
+
   it('reloads a key file when it changes, until the key source is cleared', async () => {
     const { controller, posted, watched, content, addresses } = await open();
     await until(() => expect(addresses()).toHaveLength(2));
