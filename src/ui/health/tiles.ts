@@ -19,6 +19,8 @@ import type { HealthTile, Tone } from '../../protocol/limits';
 const NO_VALUE = '–';
 const TREND_SAMPLES = 60;
 const RECENT_MS = 60_000;
+/** A check samples right before and after its own sessions, whose writes would dominate a shorter span. */
+const RATE_MS = 10_000;
 
 /**
  * Returns the headline numbers of the latest reading. A tile takes the color of its findings.
@@ -53,7 +55,7 @@ export function buildTiles(
       title: l10n.t('Write latency'),
       value: Number.isNaN(latency) ? NO_VALUE : measuredText(significant(latency, 2), 's'),
       exact: Number.isNaN(latency) ? undefined : measuredText(latency, 's'),
-      detail: describeWrites(reading, latency),
+      detail: describeWrites(reading, latency, measureWriteRate(recent)),
       tone: worstOf('latency')?.severity,
       trend: readings.slice(-TREND_SAMPLES).map(writeLatency).filter(Number.isFinite),
     },
@@ -111,14 +113,26 @@ function writeLatency({ window }: Reading): number {
 const describeSilence = (serving: number): string =>
   serving === 0 ? l10n.t('no server is serving') : l10n.t('not reported by the servers');
 
+/** Returns the latest writes per second. Undefined until the readings cover `RATE_MS`. */
+function measureWriteRate(readings: readonly Reading[]): number | undefined {
+  let [writes, ms] = [0, 0];
+  for (const { window } of readings.toReversed()) {
+    if (window?.writeCount === undefined) break;
+    writes += window.writeCount;
+    ms += window.to - window.from;
+    if (ms >= RATE_MS) return (1000 * writes) / ms;
+  }
+  return undefined;
+}
+
 /** States the write rate, or why there is no latency. */
-function describeWrites({ sample, window }: Reading, latency: number): string {
+function describeWrites({ sample, window }: Reading, latency: number, rate?: number): string {
   const serving = servingMembers(sample).length;
   const servers = [...(window?.servers.values() ?? [])];
   if (serving > 0 && servers.length === 0) return l10n.t('not measured yet');
   if (servers.every(({ writeCount }) => writeCount === undefined)) return describeSilence(serving);
   if (Number.isNaN(latency)) return l10n.t('no recent writes');
-  return window?.writes === undefined ? '' : l10n.t('Writes: {0}/s', short(window.writes, 2));
+  return rate === undefined ? '' : l10n.t('Writes: {0}/s', short(rate, 2));
 }
 
 const countClients = ({ sample }: Reading): number[] =>

@@ -273,7 +273,7 @@ function throughput(context: Context): LimitDefinition {
   const peakText =
     peak.basis === 'measured'
       ? l10n.t('The busiest five minutes in {0}.', period)
-      : l10n.t('The highest load seen. The real peak may be higher.');
+      : l10n.t('A mean over two minutes at most. The real peak may be higher.');
   return {
     title: isAlone ? l10n.t('Throughput') : l10n.t('Throughput with one server down'),
     unit: '1/s',

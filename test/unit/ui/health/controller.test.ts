@@ -115,6 +115,17 @@ describe('HealthController', () => {
     expect(last().status.tiles[1]).toMatchObject({ value: '–', detail: 'no recent writes' });
   });
 
+  test('does not take a short burst for the write rate', () => {
+    const { ensemble, last } = opened();
+    const detail = () => last().status.tiles[1]?.detail;
+    ensemble.step();
+    ensemble.step({}, 100);
+    expect(detail()).toBe('');
+    for (let i = 0; i < 2; i++) ensemble.step({ hasWrites: false }, 4_950);
+    const { writeCount = NaN } = ensemble.step({}, 100).window ?? {};
+    expect(detail()).toBe(`Writes: ${writeCount / 10}/s`);
+  });
+
   test('hides the warnings that a running rollout causes, but no others', () => {
     const { ensemble, last, rollout } = opened(undefined, undefined, [LARGE]);
     const rulesAfter = (event: Parameters<typeof ensemble.step>[0]): string[] => {

@@ -118,7 +118,11 @@ function describeReducedQuorum(
   }
   return {
     severity: 'warning',
-    title: l10n.t('Reduced quorum: {0} of {1} voters, without {2}', present, voters, names),
+    // A follower proves that there is a quorum, even if its leader is among those that seem out.
+    title:
+      present + missing.length > voters
+        ? l10n.t('Voters not serving: {0}', names)
+        : l10n.t('Reduced quorum: {0} of {1} voters, without {2}', present, voters, names),
     shortTitle:
       missing.length === 1
         ? capitalize(l10n.t('{0} is out', names))

@@ -23,7 +23,7 @@ export interface PlanObservations extends ServerObservations {
 
 /** A value that is not as planned. */
 interface Difference extends Pick<RuleFinding, 'servers' | 'planFix'> {
-  /** Such as `tickTime is 500 on server 1, and 2000 in the plan`. */
+  /** Such as `tickTime is 500 on server 1, but 2000 in the plan`. */
   readonly text: string;
   /** Why the plan needs more. Undefined if the live value is enough. */
   readonly shortfall?: string | undefined;
@@ -137,7 +137,7 @@ interface Setting {
 
 function compareSettings(observations: PlanObservations): Difference[] {
   const { details, facts } = observations;
-  return [...listKeys(facts), heapSetting(facts)].flatMap((setting) => {
+  return [heapSetting(facts), ...listKeys(facts)].flatMap((setting) => {
     const {
       name,
       planned,
@@ -157,13 +157,13 @@ function compareSettings(observations: PlanObservations): Difference[] {
       );
       return {
         text: l10n.t(
-          '{0} is {1} on {2}, and {3} in the plan',
+          '{0} is {1} on {2}, but {3} in the plan',
           name,
           format(actual),
           names,
           format(planned),
         ),
-        shortfall: isTooSmall ? l10n.t('The plan needs more: {0}.', setting.reason) : undefined,
+        shortfall: isTooSmall ? l10n.t('The plan needs more ({0}).', setting.reason) : undefined,
         line: setting.line,
         servers: memberAddresses(members),
       };

@@ -51,7 +51,7 @@ describe('the plan rules', () => {
       { rule: 'plan-differs', severity: 'info', title: '2 settings differ from the plan' },
     ]);
     expect(findings[0]?.evidence).toContain(
-      'maxClientCnxns is 0 on servers 1, 2, 3, and 60 in the plan.',
+      'maxClientCnxns is 0 on servers 1, 2, 3, but 60 in the plan.',
     );
   });
 

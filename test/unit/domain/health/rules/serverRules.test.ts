@@ -72,6 +72,14 @@ describe('the quorum rules', () => {
     ]);
   });
 
+  it('do not count a server as out if a follower proves that it may lead', () => {
+    const script: Script = (_, id) =>
+      id === 2 ? {} : id === 1 ? failing(id, 'refused') : electing('s3');
+    expect(findingsOf('quorum-at-risk', observeThree(4, script))).toMatchObject([
+      { title: 'Voters not serving: servers 1, 3' },
+    ]);
+  });
+
   it('say nothing about the other servers if they know only one', () => {
     const lost = observeThree(1, (_, id) => electing(`s${id}`));
     const samples = lost.samples.map((one) => ({ ...one, members: one.members.slice(0, 1) }));
