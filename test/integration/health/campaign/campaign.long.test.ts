@@ -135,13 +135,15 @@ function score(plan: Plan, truth: Truth, checked: Checked): string {
   const isBlamed =
     (claim !== undefined && truth.claims[claim] !== null && broken.includes(claim)) ||
     serversIn(first?.title ?? '').some((n) => truth.blamed.includes(n)) ||
-    (first !== undefined && plan.faults.some(({ name }) => KINDS[name].logRule === first.rule));
+    (first !== undefined && plan.faults.some(({ name }) => KINDS[name].rule === first.rule));
   // An unrelated warning, such as one about the restart, must not pass for a detection.
   const isDetected = code !== 0 && (having('confirmed').length < 5 || truth.pace === 'slow');
   if (isDetected) {
     if (first) return isBlamed ? 'right' : `wrong: the oracle doesn't share ${first.rule}`;
     return plan.access === 'all' ? 'wrong: no finding with every address' : 'right';
   }
+  if (plan.access === 'one' && truth.servers[plan.entry - 1]?.mode === 'standalone')
+    return 'unscored: the only address is a standalone server that names no others';
   const counts = new Set(truth.servers.map(({ count }) => count).filter((n) => n !== null));
   const hasDigests = plan.words === '*' && plan.variant['digest.enabled'] !== false;
   if (broken.join() === 'same-data' && counts.size === 1 && !hasDigests) {

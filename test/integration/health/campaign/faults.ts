@@ -14,8 +14,8 @@ export interface Fault {
   readonly start?: (lab: Lab) => Promise<unknown>;
   /** Set if the round must have no load. */
   readonly isIdle?: boolean;
-  /** The log finding that describes this fault. Its title names no server. */
-  readonly logRule?: string;
+  /** The finding that names this fault, which counts even if the oracle can't see the cause. */
+  readonly rule?: string;
   /** Applies the fault to server `n`, and for some faults to `other` too. */
   apply(lab: Lab, n: number, other: number): unknown;
 }
@@ -41,6 +41,7 @@ const empty = (lab: Lab, n: number) => rm(dataFile(lab, n), { recursive: true })
 
 /** A server replays its history without one transaction log, and so misses creations or changes. */
 const loseLog = (change: boolean): Fault => ({
+  rule: 'digest-mismatch',
   // Each log then has 50 to 100 transactions. Purging would remove the first snapshot.
   settings: { snapCount: 100, 'autopurge.purgeInterval': 0 },
   async apply(lab, n) {
@@ -83,7 +84,7 @@ export const FAULTS = {
   'lost log': loseLog(false),
   'lost changes': loseLog(true),
   'full disk': {
-    logRule: 'disk-full',
+    rule: 'disk-full',
     async apply(lab, n) {
       const data = lab.file(n, 'data');
       await lab.start(n, { wrapper: ['unshare', '-rm', 'sh', '-c', SMALL_DISK, data] });
@@ -122,11 +123,11 @@ export const FAULTS = {
     apply: (lab, n, other) => lab.start(n, { myid: other }),
   },
   'four members listed': {
-    logRule: 'election-port',
+    rule: 'election-port',
     apply: (lab, n) => lab.start(n, { members: [1, 2, 3, 4] }),
   },
   'five members listed': {
-    logRule: 'election-port',
+    rule: 'election-port',
     apply: (lab, n) => lab.start(n, { members: [1, 2, 3, 4, 5] }),
   },
   'two members listed': { apply: (lab, n, other) => lab.start(n, { members: [n, other] }) },
@@ -138,7 +139,7 @@ export const FAULTS = {
     },
   },
   'blocked election port': {
-    logRule: 'election-port',
+    rule: 'election-port',
     async apply(lab, n) {
       await lab.block(n, THREE, [3888]);
       await lab.start(n);
@@ -147,6 +148,7 @@ export const FAULTS = {
   'cut link': { apply: (lab, n, other) => lab.block(n, [other]) },
   partition: { apply: (lab, n) => lab.block(n, THREE) },
   'no file descriptors': {
+    rule: 'file-limit',
     async apply(lab, n) {
       if (lab.pid(n)) await run('prlimit', [`--pid=${lab.pid(n)}`, '--nofile=8']);
     },

@@ -116,8 +116,9 @@ lists = {tuple(server['members']) for server in readable}
 ids = {server['id'] for server in readable}
 claims = {
     'one-ensemble': len(leaders) <= 1 and len(lists) == 1
+    and all(server['mode'] != 'standalone' for server in servers)
     and all(marks <= set(server['marks']) for server in readable) if readable else None,
-    'all-present': not others and len(ids) == len(readable)
+    'all-present': not others and len(leaders) <= 1 and len(ids) == len(readable)
     and any(len(members) == len(hosts) for members in lists),
     'same-data': len({server['hash'] for server in readable}) == 1 if readable else None,
     'serving': all(server['mode'] == 'down' for server in others) if readable else False,
