@@ -95,7 +95,7 @@ async function start(args, folder, lifetime) {
     }),
   );
   console.log(`\nZooKeeper  ${server.connectString}\nWorkbench  ${window.address}\n`);
-  console.log('Ctrl-C stops everything');
+  console.log('Ctrl-C stops everything, and deletes the sample workspace');
   return window;
 }
 
