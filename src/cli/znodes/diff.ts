@@ -4,7 +4,11 @@ import { messageOf } from '../../base/assert';
 import { UserError } from '../../base/userError';
 import { formatCount } from '../../domain/common/numbers';
 import type { ZPath } from '../../domain/znodes/path';
-import { differences, type TreeZnode } from '../../services/znodes/subtree/difference';
+import {
+  describeUncompared,
+  differences,
+  type TreeZnode,
+} from '../../services/znodes/subtree/difference';
 import { liveTree, openTree } from '../../services/znodes/subtree/openTree';
 import { defineCommand, EXIT, JSON_LINES_OPTION, UsageError } from '../shared/command';
 import {
@@ -53,10 +57,11 @@ export const command = defineCommand({
     const [first, second] = parseSources(trees);
     for (const source of [first, second]) if ('file' in source) await rejectConnection(source.file);
     const unreadable = new UnreadableReporter();
+    const uncompared: ZPath[] = [];
     let count = 0;
     const printDifferences = async (a: Tree, b: Tree): Promise<void> => {
       progress.start(l10n.t('Reading znodes'));
-      for await (const { left, right, path } of differences(a, b)) {
+      for await (const { left, right, path } of differences(a, b, (at) => uncompared.push(at))) {
         count++;
         await print(
           formatChange(!left ? 'create' : right ? 'update' : 'delete', path, values.json),
@@ -74,6 +79,7 @@ export const command = defineCommand({
     }
     printSummary(l10n.t('Differences: {0}', formatCount(count)));
     if (unreadable.code !== EXIT.ok) return EXIT.inconclusive;
+    if (uncompared.length > 0) throw new UserError(describeUncompared(uncompared));
     return count > 0 ? EXIT.failed : EXIT.ok;
   },
 });

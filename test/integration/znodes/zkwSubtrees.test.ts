@@ -234,6 +234,17 @@ describe('zkw export, diff and import', () => {
     expect(stderr).toContain('zkw: /app/own: not allowed to list its children (NoAuth)\n');
   });
 
+  it('does not call a subtree equal to an export that could not read all of it', async () => {
+    await kazoo.create('/app/secret', 'old', { makepath: true });
+    await kazoo.setAcl('/app/secret', [{ scheme: 'world', id: 'anyone', perms: 'a' }]);
+    const source = await file('partial.yaml', (await zkw(['export', address, '/app'])).stdout);
+    await kazoo.setAcl('/app/secret', 'open');
+    expect(await zkw(['diff', source, address, '/app'])).toMatchObject({
+      code: 3,
+      stderr: 'zkw: Unreadable, so not compared: /secret.\n',
+    });
+  });
+
   it('completes the import even if stdout is closed', async () => {
     const source = await file('unread.yaml', '/x: 1\n');
     const apply = ['import', source, address, '/', '--apply', '--confirm', address];

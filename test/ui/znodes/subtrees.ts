@@ -367,6 +367,12 @@ export const subtrees = (scene: () => Scene) =>
       await workbench.modal.getByRole('button', { name: 'Write' }).click();
       await expect.poll(() => value('/copy/zk1').catch(() => '')).toBe('nothing');
       await expect.poll(labels).toEqual(['Overwrite in Local /copy', '/copy/db']);
+
+      await kazoo.setAcl('/copy/db', [{ scheme: 'world', id: 'anyone', perms: 'a' }]);
+      await clearNotifications();
+      await changes.titleAction('Compare Again');
+      await changes.root.getByText('/copy: Unreadable, so not compared: /copy/db.').waitFor();
+      await kazoo.setAcl('/copy/db', 'open');
       await closeComparison();
     });
 

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { UserError } from '../../../base/userError';
 import type { AclEntry } from '../../../domain/znodes/acl';
 import { sameAcl } from '../../../domain/znodes/aclText';
+import { summarizePaths } from '../../../domain/znodes/displayName';
 import { compareInTree } from '../../../domain/znodes/names';
 import { isWithin, type ZPath } from '../../../domain/znodes/path';
 import type { ZnodeStat } from '../../../domain/znodes/stat';
@@ -66,10 +67,13 @@ export interface Difference {
  * Yields the differences between two subtrees. Both must be in tree order (`compareInTree`), and
  * are streamed side by side without buffering. An ephemeral znode counts only if the other side has
  * a persistent znode at its path. Values and ACLs that are unknown on one side are not compared.
+ * @param onUncompared called for each znode that both sides have, but one could not read. After
+ * that, a lack of differences doesn't mean that the subtrees are equal
  */
 export async function* differences(
   left: AsyncIterable<TreeZnode>,
   right: AsyncIterable<TreeZnode>,
+  onUncompared?: (path: ZPath) => void,
 ): AsyncGenerator<Difference> {
   const [lefts, rights] = [left[Symbol.asyncIterator](), right[Symbol.asyncIterator]()];
   let closedLeft: ZPath | undefined;
@@ -82,6 +86,8 @@ export async function* differences(
       const rightZnode = order < 0 || b.done ? undefined : b.value;
       closedLeft = outermostClosed(closedLeft, leftZnode);
       closedRight = outermostClosed(closedRight, rightZnode);
+      if (leftZnode && rightZnode && (isUnreadable(leftZnode) || isUnreadable(rightZnode)))
+        onUncompared?.(leftZnode.path);
       const found = compareZnodes(leftZnode, rightZnode);
       // Files may omit parents. A znode with a descendant on the other side exists there too.
       const next = order < 0 ? b : a;
@@ -95,6 +101,13 @@ export async function* differences(
     await Promise.all([lefts.return?.(), rights.return?.()]);
   }
 }
+
+const isUnreadable = ({ isClosed, data, isEphemeral }: TreeZnode): boolean =>
+  isClosed === true && !data && !isEphemeral;
+
+/** Names the znodes that `differences` could not compare, in a sentence. */
+export const describeUncompared = (paths: readonly ZPath[]): string =>
+  l10n.t('Unreadable, so not compared: {0}.', summarizePaths(paths));
 
 /** Limits on the number of differences and the bytes of data held in memory. */
 export interface DifferenceLimit {

@@ -73,7 +73,7 @@ export async function applyDifferences(
       ...(outcome.deleted > 0
         ? [l10n.t('Deleted {0} from {1}.', countZnodes(outcome.deleted), name)]
         : []),
-      ...describeRefusals(outcome.refused),
+      ...describeRefusals(outcome.refused).map((reason) => l10n.t('Skipped {0}', reason)),
     ].join(' '),
   });
   return outcome;

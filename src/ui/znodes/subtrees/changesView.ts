@@ -9,7 +9,11 @@ import { displayName } from '../../../domain/znodes/displayName';
 import { guessLanguage } from '../../../domain/znodes/language';
 import { baseName, isWithin, ROOT, type ZPath } from '../../../domain/znodes/path';
 import { rebasePath } from '../../../services/znodes/subtree/copyPaths';
-import type { Difference, TreeZnode } from '../../../services/znodes/subtree/difference';
+import {
+  describeUncompared,
+  type Difference,
+  type TreeZnode,
+} from '../../../services/znodes/subtree/difference';
 import { setContext } from '../../shared/host/commands';
 import { Commands, ContextKeys, Views } from '../../shared/host/contributions';
 import { decodeRules } from '../../shared/host/settings';
@@ -54,6 +58,8 @@ export class ChangesView extends DisposableOwner implements vscode.TreeDataProvi
   /** The last zxid of each connection at the time of the comparison. */
   private comparedAt = new Map<string, bigint>();
 
+  /** Whether the last comparison read everything, and found no difference. */
+  isEqual = false;
   readonly onDidChangeTreeData = this.changed.onDidFire;
 
   constructor(private readonly services: ChangesViewServices) {
@@ -72,8 +78,7 @@ export class ChangesView extends DisposableOwner implements vscode.TreeDataProvi
 
   /** Runs a comparison and shows its differences. */
   async show(comparison: Comparison): Promise<void> {
-    const differences = await withProgressNotification(comparison.title, comparison.compare);
-    this.update(comparison, differences);
+    this.update(comparison, await runComparison(comparison));
     await this.updateContextKeys();
     await vscode.commands.executeCommand(`${Views.changes}.focus`);
   }
@@ -82,9 +87,9 @@ export class ChangesView extends DisposableOwner implements vscode.TreeDataProvi
   async refresh(): Promise<void> {
     const { comparison } = this;
     if (!comparison) return;
-    const differences = await withProgressNotification(comparison.title, comparison.compare);
+    const result = await runComparison(comparison);
     // The user may have closed or replaced the comparison in the meantime.
-    if (this.comparison === comparison) this.update(comparison, differences);
+    if (this.comparison === comparison) this.update(comparison, result);
   }
 
   /** Compares in the opposite direction, with nothing checked. */
@@ -151,7 +156,7 @@ export class ChangesView extends DisposableOwner implements vscode.TreeDataProvi
     return [...this.groups.values()].flat().map(({ difference }) => difference);
   }
 
-  private update(comparison: Comparison, differences: readonly Difference[]): void {
+  private update(comparison: Comparison, { differences, uncompared }: ComparisonResult): void {
     const nodes = differences.map((difference): DifferenceNode => {
       return { kind: 'difference', path: difference.path, difference };
     });
@@ -171,9 +176,10 @@ export class ChangesView extends DisposableOwner implements vscode.TreeDataProvi
     );
     this.documents.reset(comparison, differences);
     this.view.description = describeDirection(comparison);
-    this.showMessage(
-      nodes.length === 0 ? l10n.t('No differences. Ephemeral znodes are not compared.') : '',
-    );
+    this.isEqual = nodes.length + uncompared.length === 0;
+    if (this.isEqual)
+      this.showMessage(l10n.t('No differences. Ephemeral znodes are not compared.'));
+    else this.showMessage(uncompared.length > 0 ? describeUncompared(uncompared) : '');
     this.changed.fire();
   }
 
@@ -258,6 +264,20 @@ export class ChangesView extends DisposableOwner implements vscode.TreeDataProvi
       !!comparison && target?.pointInTime === undefined,
     );
   }
+}
+
+interface ComparisonResult {
+  readonly differences: readonly Difference[];
+  /** The target's paths that one side could not read. */
+  readonly uncompared: readonly ZPath[];
+}
+
+async function runComparison(comparison: Comparison): Promise<ComparisonResult> {
+  const uncompared: ZPath[] = [];
+  const differences = await withProgressNotification(comparison.title, (signal, onProgress) =>
+    comparison.compare(signal, onProgress, (at) => uncompared.push(toTargetPath(comparison, at))),
+  );
+  return { differences, uncompared };
 }
 
 /** Without a label a screen reader would only say “checkbox”. */

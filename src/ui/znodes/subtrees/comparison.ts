@@ -28,6 +28,7 @@ export interface Comparison {
   readonly compare: (
     signal: AbortSignal,
     onProgress: (text: string, percent: number) => void,
+    onUncompared: (path: ZPath) => void,
   ) => Promise<readonly Difference[]>;
   /** The groups that start out checked. */
   readonly checked: readonly DifferenceGroup[];
@@ -65,18 +66,19 @@ export function toTargetPath({ target }: Pick<Comparison, 'target'>, path: ZPath
 /**
  * Returns the paths that start out checked.
  * @param previous the rows before the same comparison ran again. An unchecked row stays unchecked,
- * and a checked one stays checked unless it now needs a different write.
+ * and a checked one stays checked unless it now needs a different write, or its target has a new value.
  */
 export function chooseChecked(
   differences: readonly Difference[],
   defaults: readonly DifferenceGroup[],
   previous?: { readonly differences: readonly Difference[]; readonly checked: ReadonlySet<ZPath> },
 ): Set<ZPath> {
-  const groups = new Map(previous?.differences.map((old) => [old.path, groupOf(old)]));
+  const rows = new Map(previous?.differences.map((old) => [old.path, old]));
   const checked = differences.filter((difference) => {
-    const [before, now] = [groups.get(difference.path), groupOf(difference)];
+    const [before, now] = [rows.get(difference.path), groupOf(difference)];
     if (before === undefined) return defaults.includes(now);
-    return before === now && previous?.checked.has(difference.path);
+    const isSameTarget = before.right?.stat?.mzxid === difference.right?.stat?.mzxid;
+    return groupOf(before) === now && isSameTarget && previous?.checked.has(difference.path);
   });
   return new Set(checked.map(({ path }) => path));
 }

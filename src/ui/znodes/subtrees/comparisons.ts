@@ -50,7 +50,7 @@ export async function importInto(
     target: sideOf({ session, path: top }, services),
     isSourceComplete: !mayBeTruncated,
     checked: ['create'],
-    compare: async (signal) => {
+    compare: async (signal, _, onUncompared) => {
       // Opened again each time, so that a refresh sees edits.
       const saved = await openTree(file.fsPath);
       if (isComplete && !saved.isComplete) throw changedError(name);
@@ -58,7 +58,8 @@ export async function importInto(
       const rateLimiter = new RateLimiter({ perSecond, signal });
       return withFollowerReader(requireSession(services, session.id), async (client) => {
         await client.sync(top);
-        return compareSaved(saved, client, { top, rateLimiter, isWhole: true, limit: LIMIT });
+        const options = { top, rateLimiter, isWhole: true, limit: LIMIT, onUncompared };
+        return compareSaved(saved, client, options);
       });
     },
   };
@@ -153,7 +154,7 @@ function compareLive(
     isSourceComplete: true,
     checked: [],
     ...(canSwap && { swap: () => compareLive(target, source, services) }),
-    compare: async (signal, onProgress) => {
+    compare: async (signal, onProgress, onUncompared) => {
       let znodes = 0;
       const readSide = async function* (client: ZkReader, { session, path: top }: SubtreeRoot) {
         await client.sync(top);
@@ -166,7 +167,11 @@ function compareLive(
       return withFollowerReader(requireSession(services, source.session.id), (left) =>
         withFollowerReader(requireSession(services, target.session.id), (right) =>
           collectDifferences(
-            differences(readSide(left, source), emptyIfMissing(readSide(right, target))),
+            differences(
+              readSide(left, source),
+              emptyIfMissing(readSide(right, target)),
+              onUncompared,
+            ),
             LIMIT,
           ),
         ),

@@ -47,6 +47,6 @@ export class SubtreeViews extends DisposableOwner {
     // Restoring a deleted subtree overwrites nothing, so go straight to the confirmation.
     if (!past || changes.groupsShown.join() !== 'create') return;
     await changes.write();
-    if (changes.groupsShown.length === 0) await changes.close();
+    if (changes.isEqual) await changes.close();
   }
 }

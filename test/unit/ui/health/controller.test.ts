@@ -121,7 +121,7 @@ describe('HealthController', () => {
     ensemble.step();
     ensemble.step({}, 100);
     expect(detail()).toBe('');
-    for (let i = 0; i < 2; i++) ensemble.step({ hasWrites: false }, 4_950);
+    for (let i = 0; i < 3; i++) ensemble.step({ hasWrites: false }, 4_950);
     const { writeCount = NaN } = ensemble.step({}, 100).window ?? {};
     expect(detail()).toBe(`Writes: ${writeCount / 10}/s`);
   });

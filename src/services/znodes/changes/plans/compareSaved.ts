@@ -25,6 +25,8 @@ export interface CompareSavedOptions {
   readonly limit: DifferenceLimit;
   /** Called with the absolute path of each znode on the server that can't be read, and so not compared. */
   readonly onUnreadable?: (path: ZPath) => void;
+  /** See `differences`. */
+  readonly onUncompared?: (path: ZPath) => void;
   /** Called for each znode that is read from the server. */
   readonly onZnode?: () => void;
 }
@@ -35,7 +37,7 @@ const ZNODES_PER_BATCH = 100;
 export async function compareSaved(
   saved: SavedTree,
   client: ZkReader,
-  { top, rateLimiter, isWhole, limit, onUnreadable, onZnode }: CompareSavedOptions,
+  { top, rateLimiter, isWhole, limit, onUnreadable, onUncompared, onZnode }: CompareSavedOptions,
 ): Promise<Difference[]> {
   const present = isWhole
     ? emptyIfMissing(liveTree(client, top, { rateLimiter }))
@@ -47,7 +49,8 @@ export async function compareSaved(
       yield znode;
     }
   }
-  const found = await collectDifferences(differences(saved.znodes(), reportUnreadable()), limit);
+  const compared = differences(saved.znodes(), reportUnreadable(), onUncompared);
+  const found = await collectDifferences(compared, limit);
   const known = new Set(found.map(({ path }) => path));
   for (const path of saved.deletes) {
     const subtree = emptyIfMissing(liveTree(client, rebasePath(path, ROOT, top), { rateLimiter }));

@@ -26,6 +26,11 @@ describe('the checked rows of a comparison', () => {
     expect([...chooseChecked(now, ['create'], previous)]).toEqual(['/a', '/c', '/new']);
   });
 
+  it('never overwrite a value that has changed since the row was checked', () => {
+    const changed = { ...row('/c', 'update'), right: { stat: { mzxid: 9n } } } as Difference;
+    expect([...chooseChecked([changed], ['update'], previous)]).toEqual([]);
+  });
+
   it('never turn a checked write into a delete', () => {
     expect([...chooseChecked([row('/c', 'delete')], ['create'], previous)]).toEqual([]);
   });
