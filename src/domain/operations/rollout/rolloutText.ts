@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../common/groupBy';
-import { isServerUp } from '../../rollout/election';
+import { holdQuorum, isServerUp } from '../../rollout/election';
 import { nextStep } from '../../rollout/nextStep';
 import { hasMember } from '../../rollout/stages';
 import type { RolloutGoal, RolloutServer, RolloutState, RolloutStep } from '../../rollout/state';
@@ -128,11 +128,17 @@ export function listMissing(state: RolloutState, gone: readonly number[] = []): 
 export function describeWayOut(state: RolloutState, goal: RolloutGoal | undefined): string[] {
   const name = (servers: RolloutState): string => servers.map(({ label }) => label).join(', ');
   const missing = listMissing(state, goal?.gone);
-  const behind = state.filter(({ status }) => status === 'outside' || status === 'lagging');
+  const leader = state.find(({ status }) => status === 'leading');
+  const members = leader?.list && [...leader.list, ...(goal?.membership ?? [])];
+  const behind = state
+    .filter(({ status }) => status === 'outside' || status === 'lagging')
+    .filter(({ id }) => !members || hasMember(members, id));
   const next = goal?.gone?.length && missing.length === 0 ? nextStep(state, goal) : undefined;
   // The planner's refusal holds the manual steps, and no other advice would work.
   if (next?.kind === 'blocked') return [next.reason];
-  const hasLeader = state.some(({ status }) => status === 'leading');
+  // A leader keeps its role for a moment after it has lost its quorum.
+  const rest = state.filter(({ status }) => status !== 'down');
+  const hasLeader = leader && (!leader.list || holdQuorum(rest, leader.list));
   const advice: string[] = [];
   const diverged = state.filter(({ status }) => status === 'diverged');
   if (diverged.length > 0) {

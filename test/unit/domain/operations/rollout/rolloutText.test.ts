@@ -15,6 +15,19 @@ function advise(list: string, changes: Record<number, Partial<RolloutServer>>, g
   return describeWayOut(state, goal).join('\n');
 }
 
+it('reports an outage before a leader has noticed that its followers are down', () => {
+  expect(advise('vvv', { 2: DEAD, 3: DEAD })).toMatch(/^No clients are served/);
+  expect(advise('vvv', { 2: DEAD, 3: { status: 'unknown' } })).toMatch(/^First repair/);
+});
+
+it('does not ask why a server that was removed is out of sync', () => {
+  const three = toMembership('vvv');
+  const goal = { ...GROW, membership: three };
+  const outside = { 4: { status: 'outside' } } as const;
+  expect(advise('vvvv', outside, goal)).toContain('why server 4 is not in sync');
+  expect(advise('vvvv', { ...outside, 1: { list: three } }, goal)).toMatch(/^To continue/);
+});
+
 it('names every outage, also after a recovery', () => {
   const steps = (['recovery', 'outage', undefined, 'outage'] as const).map((consent, id) => ({
     action: 'restart' as const,
