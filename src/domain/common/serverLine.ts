@@ -12,7 +12,7 @@ export interface ServerAddress {
 /** The value of `server.N`: `host:2888:3888:role;2181`, since 3.5. */
 export interface ServerLine extends ServerAddress {
   readonly role: ServerRole;
-  /** Absent if the port is set by `lintClientPort` in `zoo.cfg`. */
+  /** Absent if the port is set by `clientPort` in `zoo.cfg`. */
   readonly clientPort?: number;
   readonly clientHost?: string;
   /** The TLS client port, after a second `;`. Requires a version newer than 3.9. */

@@ -79,6 +79,15 @@ describe('zkw apply', { timeout: 600_000 }, () => {
     expect(site.requests).toEqual([]);
   });
 
+  it('starts no server whose line reconfig would reject for lack of a client port', async () => {
+    const site = await startSite({ reconfig: true });
+    await site.list([1, 2, 3, 4, 5]);
+    await writeFile(site.members, (await readFile(site.members, 'utf8')).replace(/;.*/g, ''));
+    const { apply } = await site.plan({ voters: 5 });
+    expect(await run(site, apply, 1)).toContain('reconfig needs the client address');
+    expect(site.requests).toEqual([]);
+  });
+
   describe.each([false, true])('with reconfig %s', (reconfig) => {
     it('grows to five, and shrinks to three without the leader', async () => {
       const { site, finish } = await startBusySite({ reconfig });

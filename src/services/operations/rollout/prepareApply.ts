@@ -33,7 +33,7 @@ import { ApplyTarget } from './applyTarget';
 import { LocalFolder } from './configFolder';
 import type { RolloutDriver } from './driver';
 import type { RolloutTarget } from './options';
-import { findReconfigRefusal, isReconfigEnabled } from './reconfig';
+import { findReconfigRefusal, isReconfigEnabled, refusePortless } from './reconfig';
 import { readAllReported, summarizeReports } from './reportedSettings';
 
 export interface PrepareOptions {
@@ -184,6 +184,7 @@ export async function prepareApply(options: PrepareOptions): Promise<PreparedApp
   const isDynamic = running.version !== '0' && (!prober || (await isReconfigEnabled(prober)));
   if (prober && isDynamic && problems.length === 0)
     problems.push(...(await findReconfigRefusal(prober)));
+  if (prober && isDynamic) problems.push(...refusePortless(members, live, running.clientPort));
   const method = isDynamic ? 'reconfig' : 'restarts';
   const target = new ApplyTarget({
     sampler,

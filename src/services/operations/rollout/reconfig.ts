@@ -33,6 +33,28 @@ export async function findReconfigRefusal(writer: Writer): Promise<string[]> {
 }
 
 /**
+ * Refuses new servers without a client port in their line, which `reconfig` rejects. Servers don't
+ * report their `clientPortAddress`, and a wrong guess would change where they listen.
+ */
+export function refusePortless(
+  members: ServerLines,
+  live: ServerLines,
+  clientPort: number,
+): string[] {
+  const portless = [...members].filter(
+    ([id, line]) => !live.has(id) && (line.clientPort ?? line.secureClientPort) === undefined,
+  );
+  return portless
+    .slice(0, 1)
+    .map(([id, line]) =>
+      l10n.t(
+        'reconfig needs the client address in each new server’s line. Give whole lines (in zkw, with --members), such as {0}, where ADDRESS is its clientPortAddress or 0.0.0.0.',
+        `server.${id}=${formatServerLine({ ...line, clientHost: 'ADDRESS', clientPort })}`,
+      ),
+    );
+}
+
+/**
  * Checks whether the servers accept `reconfig`. A list keeps its version after `reconfig` is turned
  * off, and nothing reports that, so this tries a change to a version that no list has.
  */

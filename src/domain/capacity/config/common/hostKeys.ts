@@ -24,7 +24,7 @@ const SHARED = /^\[?(?:0\.0\.0\.0|::1?|127\..*|localhost)\]?$/;
 
 /**
  * Returns the client port keys. A standalone server keeps the ports from its former `server.N`
- * line; an ensemble needs `lintClientPort` only if some line has no client port. Bind addresses are
+ * line; an ensemble needs `clientPort` only if some line has no client port. Bind addresses are
  * preserved too, since dropping them would open the ports on all interfaces.
  */
 export function clientPortKeys(
