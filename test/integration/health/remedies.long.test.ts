@@ -361,6 +361,8 @@ const upgraded = (servers: number[]): Incident => ({
 
 const emptied = (servers: number[]): Incident => ({
   servers,
+  // The check's own sessions must not trigger a snapshot, which would bring the files back.
+  snapCount: 100_000,
   async cause({ files }) {
     for (const file of await files(/./)) await rm(file);
   },
