@@ -85,6 +85,8 @@ function createServices(context: vscode.ExtensionContext): Services {
   const clients = new ClientLoader(vscode.env.appRoot);
   const saved = own(new VscodeConnectionSettings(context.workspaceState));
   const connections = own(new ConnectionStore(saved, log));
+  const rollouts = own(new Rollouts());
+  own(connections.onDidChange(() => rollouts.closeOrphans((id) => !!connections.find(id))));
   const isWritable = (id: string): boolean => connections.find(id)?.readOnly === false;
   const checkEnsemble = async (id: string): Promise<void> => (await recognizer.get()).check(id);
   const sessions = own(new Sessions(clients.create, log, isWritable, checkEnsemble));
@@ -152,7 +154,7 @@ function createServices(context: vscode.ExtensionContext): Services {
     bookmarks: own(new BookmarkStore(context.globalState)),
     rings: own(new OpenRings(sessions)),
     findings: own(new LiveFindings()),
-    rollouts: own(new Rollouts()),
+    rollouts,
     plans: own(new EnsemblePlans(context.workspaceState)),
     treeSelection,
     selection: new ZnodeSelection({

@@ -44,6 +44,12 @@ export class Rollouts implements Disposable {
     void this.get(connectionId)?.handle({ kind: 'close' });
   }
 
+  /** Closes the results of removed connections, since a new connection can get the same ID. */
+  closeOrphans(exists: (connectionId: string) => boolean): void {
+    for (const [id, rollout] of this.shown)
+      if (rollout.view.ending && !exists(id)) void rollout.handle({ kind: 'close' });
+  }
+
   dispose(): void {
     for (const rollout of this.shown.values()) void rollout.handle({ kind: 'stop' });
     this.changed.dispose();

@@ -119,7 +119,8 @@ export const rollout = (scene: () => Pick<Scene, 'workbench'>) =>
         await quorumWarning().waitFor();
         await checkLayout(workbench, 'rollout-stopped');
         await first.restart();
-        await claims().getByText('5 of 5').waitFor();
+        const unconfirmed = claims().locator('[data-tone]:not([data-tone="healthy"])');
+        await expect.poll(() => unconfirmed.count()).toBe(0);
         await button('Continue…').click();
         await confirm(/2\. Restart server \d(?![^]*3\. Restart)/, 'Restart');
         await watchOf(`server ${ensemble.servers.indexOf(first) + 1} stays`);
