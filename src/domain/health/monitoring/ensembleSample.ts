@@ -41,9 +41,10 @@ export const SAMPLE_TIMEOUT_MS = 2_000;
 /**
  * What a failed query says about the server. A paused server times out, and one that has too many
  * connections from our address hangs up. If either side rejects a certificate, the server is
- * running. `refused` is any other failure. Rules decide by this, but show the `FailureReason`.
+ * running. `connectTimeout` means a lost host, a firewall or a full accept backlog. `refused` is any
+ * other failure. Rules decide by this, but show the `FailureReason`.
  */
-export type Failure = 'timeout' | 'refused' | 'hangUp' | 'certificate';
+export type Failure = 'timeout' | 'connectTimeout' | 'refused' | 'hangUp' | 'certificate';
 
 /** The error that we got from a server, as sentences that are safe to display. */
 export interface FailureReason {
@@ -112,6 +113,10 @@ export const isSilent = ({ kind }: MemberSample): boolean =>
 
 export const failsWith = (member: MemberSample | undefined, failure: Failure): boolean =>
   member?.kind === 'unreachable' && member.failure === failure;
+
+/** Whether a query got no TCP connection at all. */
+export const acceptsNothing = (member: MemberSample): boolean =>
+  failsWith(member, 'refused') || failsWith(member, 'connectTimeout');
 
 /** Whether the server closed a query's connection without an answer, even if it keeps our session. */
 export const hangsUp = (member: MemberSample | undefined): boolean =>

@@ -1,6 +1,8 @@
 import { highestZxid, zxidOf } from '../../health/monitoring/disagreements';
 import { type EnsembleModel, modelEnsemble } from '../../health/monitoring/ensembleModel';
 import {
+  acceptsNothing,
+  failsWith,
   selfReportOf,
   type EnsembleSample,
   memberAt,
@@ -96,7 +98,7 @@ export function readStatus(
     // A server that is joining isn't counted yet either, and may hang up on one query.
     const wasSilent = memberAt(before, server.address)?.kind === 'unreachable';
     const isUncounted = wasSilent && server.isVoter === true && counted === following.length + 1;
-    const isRefused = server.failure === 'refused' && !model.hidden.includes(server);
+    const isRefused = acceptsNothing(server) && !model.hidden.includes(server);
     return isStopped || isUncounted || isRefused ? 'down' : 'unknown';
   }
   if (role !== 'follower' && role !== 'observer') return 'unknown';
@@ -118,6 +120,8 @@ export function readSilence(
 ): Pick<PendingAction, 'wasDown' | 'wasPaused'> {
   const [before, now] = [samples.at(-2), samples.at(-1)].map((sample) => {
     const server = sample && memberAt(sample, address);
+    // A frozen process accepts no connections once its backlog is full.
+    if (failsWith(server, 'connectTimeout')) return 'timeout';
     return server?.kind === 'unreachable' ? (server.failure ?? 'refused') : undefined;
   });
   // A server that wakes up hangs up on the queries that have waited for it.

@@ -32,13 +32,14 @@ export function explainQueryError(
     case 'otherName':
     case 'wantsCertificate':
       return { failure: 'certificate', ...text };
-    case 'silent': {
-      const reason =
-        code === 'ETIMEDOUT'
-          ? l10n.t('Connecting to {0} timed out.', name)
-          : l10n.t('There is no route to {0}.', name);
-      return { failure: 'refused', ...text, reason };
-    }
+    case 'silent':
+      return code === 'ETIMEDOUT'
+        ? {
+            failure: 'connectTimeout',
+            ...text,
+            reason: l10n.t('Connecting to {0} timed out.', name),
+          }
+        : { failure: 'refused', ...text, reason: l10n.t('There is no route to {0}.', name) };
     case 'hungUp':
       return { failure: 'refused', reason: text.reason };
     case 'other': {

@@ -6,6 +6,7 @@ import type { RuleFinding, RuleOutcome, RuleStep } from '../../../findings/rule'
 import { PAUSE_MS } from '../../../findings/thresholds';
 import {
   type EnsembleSample,
+  failsWith,
   hangsUp,
   type MemberSample,
   memberAt,
@@ -68,7 +69,8 @@ function findSilences(samples: readonly EnsembleSample[], member: MemberSample):
   };
   for (const [index, sample] of samples.entries()) {
     const seen = memberAt(sample, member.address);
-    if (seen?.kind === 'unreachable' && seen.failure === 'timeout') {
+    // Reconnecting clients soon fill a paused server's accept backlog.
+    if (failsWith(seen, 'timeout') || (run.length > 0 && failsWith(seen, 'connectTimeout'))) {
       const { members } = sample;
       if (members.length === 1 || members.some(({ kind }) => kind !== 'unreachable'))
         run.push(sample);

@@ -7,6 +7,7 @@ import { FAILED_SYNCS, ROLLOVER_MS } from '../../../findings/thresholds';
 import { formatZxid, splitZxid } from '../../../znodes/format';
 import { zxidOf } from '../../monitoring/disagreements';
 import {
+  acceptsNothing,
   type EnsembleSample,
   type MemberSample,
   memberAt,
@@ -55,9 +56,7 @@ function judgeSync(
   const limitMs = setting('initLimit') * setting('tickTime');
   const out = trailingSamples(recentSamples(observations, Infinity), (sample) => {
     const seen = memberAt(sample, member.address);
-    return (
-      seen?.kind === 'notServing' || (seen?.kind === 'unreachable' && seen.failure !== 'refused')
-    );
+    return seen?.kind === 'notServing' || (seen?.kind === 'unreachable' && !acceptsNothing(seen));
   });
   const attempts = sumOf(stepsOf(out, leader.address, syncsOf), ({ increase }) => increase);
   const name = nameServers([member]);

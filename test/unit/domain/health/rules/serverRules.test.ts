@@ -217,7 +217,9 @@ describe('server-paused', () => {
     [['timeout', 'timeout', 'hangUp', 'refused'], 0],
     [['timeout', 'timeout', 'hangUp', 'hangUp'], 0],
     [['hangUp'], 0],
-  ])('allows a waking server to hang up on one query: %j', (failures, pauses) => {
+    [['timeout', 'connectTimeout', 'connectTimeout'], 1],
+    [['connectTimeout', 'connectTimeout'], 0],
+  ])('tells a pause from a stop by how the queries fail: %j', (failures, pauses) => {
     const script: Script = (index, id) => {
       const failure = id === 3 ? failures[index - 2] : undefined;
       return failure ? failing(id, failure) : { values: { cnt_jvm_pause_time_ms: 0 } };

@@ -267,6 +267,7 @@ describe('a silent server', () => {
     ['answered', 'timeout', {}],
     ['timeout', 'timeout', { wasPaused: true }],
     ['timeout', 'hangUp', { wasPaused: true }],
+    ['timeout', 'connectTimeout', { wasPaused: true }],
     ['timeout', 'refused', { wasDown: true }],
     ['timeout', 'answered', {}],
     ['hangUp', 'hangUp', { wasDown: true }],
