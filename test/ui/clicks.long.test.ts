@@ -18,6 +18,22 @@ const PRESS = { delay: 80 };
 /** A click that has shown no effect by then counts as lost. */
 const PATIENCE_MS = 3_000;
 
+/**
+ * Page script that clicks a row's arrow when the window next asks for the children of `/churn/ring`.
+ * The refresh of `/churn` is then half done, and VS Code closes the row again when it ends.
+ */
+const clickDuringRefresh = (name: string): string => `new Promise((done) => {
+  const { send } = WebSocket.prototype;
+  WebSocket.prototype.send = function (data) {
+    send.call(this, data);
+    if (!new TextDecoder().decode(data).includes('#znode/churn/ring"')) return;
+    WebSocket.prototype.send = send;
+    const rows = [...document.querySelectorAll('.part.sidebar .monaco-list-row')];
+    const row = rows.find((row) => row.querySelector('.label-name')?.textContent === '${name}');
+    queueMicrotask(() => done(row.querySelector('.monaco-tl-twistie').click()));
+  };
+})`;
+
 type Outcome = 'worked' | 'noEffect' | 'noMenu' | 'otherRow';
 
 /** Returns the first truthy result of `read`, or undefined if there is none in time. */
@@ -132,6 +148,20 @@ describe('clicks on a busy tree', { tags: 'clicks' }, () => {
     return title ? (title.includes(`/churn/${name}`) ? 'worked' : 'otherRow') : 'noEffect';
   }
 
+  it('open rows that a slow window closes again', { timeout: 300_000 }, async () => {
+    const devTools = await workbench.page.context().newCDPSession(workbench.page);
+    await devTools.send('Emulation.setCPUThrottlingRate', { rate: 6 });
+    const stop = await startChurn(scene.server, 10);
+    onTestFinished(async () => {
+      await devTools.send('Emulation.setCPUThrottlingRate', { rate: 1 });
+      await stop();
+    });
+    for (const name of FOLDERS) {
+      await workbench.page.evaluate(clickDuringRefresh(name));
+      await expect.poll(listOpen).toContain(name);
+    }
+  });
+
   it.each([2, 10, 200])('work at %i changes/s', { timeout: 900_000 }, async (rate) => {
     const ringButton = tree
       .row('ring')
@@ -156,7 +186,7 @@ describe('clicks on a busy tree', { tags: 'clicks' }, () => {
       const summary = `${rate}/s ${kind}: ${JSON.stringify(counts)}, load ${loadavg()[0]?.toFixed(1)}`;
       console.log(summary);
       expect.soft(counts.otherRow, summary).toBe(0);
-      // The goal is 99%, but about one arrow click in 50 is still lost from 10 changes/s on.
+      // The goal is 99%, but VS Code loses a press if a redraw gives the row another element.
       expect.soft(counts.worked, summary).toBeGreaterThanOrEqual(CLICKS * 0.93);
     }
     expect(await stop()).toBeGreaterThan(rate * 0.9);

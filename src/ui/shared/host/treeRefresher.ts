@@ -113,14 +113,16 @@ export class TreeRefresher<Row> implements Disposable {
     this.checks.add(check);
     this.requests.add(request);
     try {
-      // A refresh loads only open rows. The first load proves nothing, since the click causes it.
-      while (check.loads < 2) {
+      // A refresh loads only open rows. But the click causes a load too, which a slow window sends
+      // late, so only a refresh that starts after the first load proves that the row is open.
+      let before: number;
+      do {
         this.fire([row]);
         await this.whenSent([check.key]);
-        const { loads } = check;
+        before = check.loads;
         await this.running?.done;
-        if (check.loads === loads) return await expand();
-      }
+        if (check.loads === before) return await expand();
+      } while (before === 0);
     } finally {
       this.checks.delete(check);
       this.requests.delete(request);

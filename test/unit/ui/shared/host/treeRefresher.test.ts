@@ -162,7 +162,11 @@ describe('TreeRefresher', () => {
     it.each([0, 500])('repeats it if it closed, and loaded after %i ms', async (ms) => {
       isAnswering = false;
       void refresher.repeatIfDropped('a/app', expand);
-      setTimeout(() => refresher.markLoaded('a/app'), ms);
+      // The provider reports the first load of a row with both calls.
+      setTimeout(() => {
+        refresher.markLoaded('a/app');
+        void refresher.getChildren('a/app', after(40), standIn);
+      }, ms);
       await advance(10_000);
       expect(expand).toHaveBeenCalledOnce();
     });
