@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import type { ZPath } from '../../domain/znodes/path';
+import { ROOT, type ZPath } from '../../domain/znodes/path';
 import { compareSaved } from '../../services/znodes/changes/plans/compareSaved';
 import { planSync } from '../../services/znodes/changes/plans/syncPlan';
+import { rebasePath } from '../../services/znodes/subtree/copyPaths';
 import { UNLIMITED } from '../../services/znodes/subtree/difference';
 import { openTree } from '../../services/znodes/subtree/openTree';
 import { defineCommand, EXIT, JSON_LINES_OPTION, UsageError } from '../shared/command';
@@ -67,15 +68,18 @@ async function importTree(file: string, top: ZPath, context: ImportContext): Pro
   const saved = await openTree(file);
   await client.sync(top);
   const isWhole = values.delete;
-  const unreadable = new Set<ZPath>();
-  const onUnreadable = (path: ZPath): void => void unreadable.add(path);
+  const unreadable = new Map<ZPath, 'noPermission' | 'unknown'>();
   progress.start(l10n.t('Comparing znodes'));
   const found = await compareSaved(saved, client, {
     top,
     rateLimiter,
     isWhole,
     limit: UNLIMITED,
-    onUnreadable,
+    onUnreadable: (path) => unreadable.set(path, 'noPermission'),
+    onUncompared: (below) => {
+      const path = rebasePath(below, ROOT, top);
+      if (!unreadable.has(path) && !values['keep-existing']) unreadable.set(path, 'unknown');
+    },
     onZnode: () => progress.add(1),
   });
   const chosen = values.overwrite ? found : found.filter(({ left, right }) => !left || !right);
@@ -92,7 +96,7 @@ async function importTree(file: string, top: ZPath, context: ImportContext): Pro
   const isSourceComplete = !saved.mayBeTruncated;
   const plan = await planSync(client, chosen, { top, rateLimiter, isSourceComplete });
   for (const { path } of plan.refused) unreadable.delete(path);
-  const uncompared = [...unreadable].map((path) => ({ path, why: 'noPermission' as const }));
+  const uncompared = [...unreadable].map(([path, why]) => ({ path, why }));
   const { code } = await runChange({ ...plan, refused: [...plan.refused, ...uncompared] }, context);
   return skipped > 0 ? EXIT.failed : code;
 }

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { displayName } from '../../domain/znodes/displayName';
+import { ROOT, type ZPath } from '../../domain/znodes/path';
 import {
   countZnodes,
   describeRefusals,
@@ -8,6 +9,7 @@ import {
 import { emptyIfMissing } from '../../services/znodes/changes/plans/compareSaved';
 import { planSync } from '../../services/znodes/changes/plans/syncPlan';
 import { describeCounts } from '../../services/znodes/changes/reviewText';
+import { rebasePath } from '../../services/znodes/subtree/copyPaths';
 import { collectDifferences, differences } from '../../services/znodes/subtree/difference';
 import { liveTree } from '../../services/znodes/subtree/openTree';
 import { RateLimiter } from '../../zk/api/rateLimiter';
@@ -28,6 +30,7 @@ export async function forkIntoSandbox(
   const { client } = flow.session;
   const name = displayName(path, 60);
   const title = l10n.t('Copying {0} into the sandbox', name);
+  const uncompared: { path: ZPath; why: 'unknown' }[] = [];
   const plan = await services.withProgress(title, async (signal) => {
     const rateLimiter = flow.createRateLimiter(signal);
     const found = differences(
@@ -35,11 +38,12 @@ export async function forkIntoSandbox(
         rateLimiter: new RateLimiter({ perSecond: services.perSecond(target), signal }),
       }),
       emptyIfMissing(liveTree(client, path, { rateLimiter })),
+      (below) => uncompared.push({ path: rebasePath(below, ROOT, path), why: 'unknown' }),
     );
     const options = { top: path, rateLimiter, isSourceComplete: true };
     return planSync(client, await collectDifferences(found, LIMIT), options);
   });
-  const review = await flow.review(plan);
+  const review = await flow.review({ ...plan, refused: [...plan.refused, ...uncompared] });
   const overwrites = plan.updates.length + plan.deletes.length;
   const question = {
     message: l10n.t('Copy {0} from {1} into the sandbox?', name, target.name),

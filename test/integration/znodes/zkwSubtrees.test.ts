@@ -243,6 +243,11 @@ describe('zkw export, diff and import', () => {
       code: 3,
       stderr: 'zkw: Unreadable, so not compared: /secret.\n',
     });
+    const apply = ['--overwrite', '--apply', '--confirm', address];
+    const { code, stderr } = await zkw(['import', source, address, '/app', ...apply]);
+    expect(stderr).toContain('/app/secret: the source skipped it or could not read it.');
+    expect(code).toBe(1);
+    expect((await zkw(['import', source, address, '/app', '--keep-existing'])).code).toBe(0);
   });
 
   it('completes the import even if stdout is closed', async () => {

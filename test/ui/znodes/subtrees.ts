@@ -428,10 +428,14 @@ export const subtrees = (scene: () => Scene) =>
       await sideBar.expand('Sandbox', 'config');
       await expect.poll(() => sideBar.childrenOf('Sandbox', 'config')).toContain('search');
       await kazoo.set('/config/search', 'off');
+      await kazoo.setAcl('/config/pool', [{ scheme: 'world', id: 'anyone', perms: 'w' }]);
       await workbench.contextMenu(config, 'Subtree', 'Fork into Sandbox');
       const question = await Dialog.find(workbench.page);
       expect(await question.text()).toContain('1 znode will change.');
       await question.press('Overwrite');
-      await workbench.notifications.find('Copied 1 znode of /config from Local into the sandbox.');
+      await workbench.notifications.find(
+        'Copied 1 znode of /config from Local into the sandbox. /config/pool: the source skipped it',
+      );
+      await kazoo.delete('/config/pool');
     });
   });
