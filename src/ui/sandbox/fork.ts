@@ -10,7 +10,11 @@ import { emptyIfMissing } from '../../services/znodes/changes/plans/compareSaved
 import { planSync } from '../../services/znodes/changes/plans/syncPlan';
 import { describeCounts } from '../../services/znodes/changes/reviewText';
 import { rebasePath } from '../../services/znodes/subtree/copyPaths';
-import { collectDifferences, differences } from '../../services/znodes/subtree/difference';
+import {
+  collectDifferences,
+  describeUncompared,
+  differences,
+} from '../../services/znodes/subtree/difference';
 import { liveTree } from '../../services/znodes/subtree/openTree';
 import { RateLimiter } from '../../zk/api/rateLimiter';
 import { ChangeFlow, type ChangeServices } from '../shared/znodes/runChange';
@@ -30,7 +34,7 @@ export async function forkIntoSandbox(
   const { client } = flow.session;
   const name = displayName(path, 60);
   const title = l10n.t('Copying {0} into the sandbox', name);
-  const uncompared: { path: ZPath; why: 'unknown' }[] = [];
+  const uncompared: ZPath[] = [];
   const plan = await services.withProgress(title, async (signal) => {
     const rateLimiter = flow.createRateLimiter(signal);
     const found = differences(
@@ -38,12 +42,12 @@ export async function forkIntoSandbox(
         rateLimiter: new RateLimiter({ perSecond: services.perSecond(target), signal }),
       }),
       emptyIfMissing(liveTree(client, path, { rateLimiter })),
-      (below) => uncompared.push({ path: rebasePath(below, ROOT, path), why: 'unknown' }),
+      (below) => uncompared.push(rebasePath(below, ROOT, path)),
     );
     const options = { top: path, rateLimiter, isSourceComplete: true };
     return planSync(client, await collectDifferences(found, LIMIT), options);
   });
-  const review = await flow.review({ ...plan, refused: [...plan.refused, ...uncompared] });
+  const review = await flow.review(plan);
   const overwrites = plan.updates.length + plan.deletes.length;
   const question = {
     message: l10n.t('Copy {0} from {1} into the sandbox?', name, target.name),
@@ -56,11 +60,12 @@ export async function forkIntoSandbox(
   const refused = [...review.changes.refused, ...outcome.refused];
   const copied = countZnodes(outcome.created + outcome.updated);
   flow.report(result, {
-    severity: outcome.stop || refused.length > 0 ? 'warning' : 'info',
+    severity: outcome.stop || refused.length + uncompared.length > 0 ? 'warning' : 'info',
     message: [
       ...describeShortfall(outcome),
       l10n.t('Copied {0} of {1} from {2} into the sandbox.', copied, name, target.name),
       ...describeRefusals(refused),
+      ...(uncompared.length > 0 ? [describeUncompared(uncompared)] : []),
     ].join(' '),
   });
 }

@@ -434,7 +434,7 @@ export const subtrees = (scene: () => Scene) =>
       expect(await question.text()).toContain('1 znode will change.');
       await question.press('Overwrite');
       await workbench.notifications.find(
-        'Copied 1 znode of /config from Local into the sandbox. /config/pool: the source skipped it',
+        'Copied 1 znode of /config from Local into the sandbox. Unreadable, so not compared: /config/pool.',
       );
       await kazoo.delete('/config/pool');
     });
