@@ -1,9 +1,9 @@
 // @ts-check
 // Bundles the extension host, the command-line program, webviews and the tests that run inside VS Code.
 
-import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve } from 'node:path';
-import { context, build, transform } from 'esbuild';
+import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { context, build } from 'esbuild';
 import { formatNotices, listBundledFiles } from './scripts/release/notices.mjs';
 
 const production = process.argv.includes('--production');
@@ -13,7 +13,8 @@ const watch = process.argv.includes('--watch');
 const shared = {
   bundle: true,
   minify: production,
-  sourcemap: production ? false : 'linked',
+  // The packages leave the maps out, so their bundles must not link to them.
+  sourcemap: production ? 'external' : 'linked',
   logLevel: 'warning',
   target: 'es2022',
   metafile: true,
@@ -34,144 +35,39 @@ const filesIn = (folder, ending) =>
         .map((name) => join(folder, name))
     : [];
 
-/** The programs that run in Node.js. They are built together so that shared code ships once. */
-const PROGRAMS = {
-  extension: 'src/extension.ts',
-  cli: 'src/cli.ts',
-  sandbox: 'src/sandbox/worker.ts',
-  loadTest: 'src/services/capacity/loadTest/worker.ts',
-};
-
-/**
- * Rewrites the imports at the top of a chunk and the exports at its end as plain CommonJS, on the
- * same lines. esbuild's own conversion adds two getters per export, which makes activation 50% slower.
- * The price is that exports are not live bindings, so a module must not reassign them.
- * @param {string} text
- */
-function linkDirectly(text) {
-  const IMPORT = /(\s*)import\s*(?:(\{[^}]*\})\s*from\s*)?("\.[^"]+");/gy;
-  const EXPORT = /export\s*\{([\w$,\s]*)\};(?=\s*(?:\/\*![^]*\*\/\s*)?(?:\/\/#.*\s*)?$)/;
-  // esbuild assigns the exports of an ES module that is loaded with require() later, in `init_…`.
-  if (/\binit_/.test(EXPORT.exec(text)?.[1] ?? '')) throw new Error('a chunk needs live bindings');
-  return text
-    .replace(IMPORT, (_, space, names, path) =>
-      names
-        ? `${space}const ${names.replaceAll(' as ', ':')}=require(${path});`
-        : `${space}require(${path});`,
-    )
-    .replace(
-      EXPORT,
-      (_, names) =>
-        `module.exports={__esModule:true,${names.replace(/([\w$]+) as ([\w$]+)/g, '$2:$1')}};`,
-    );
-}
-
-/**
- * Dynamic imports become lazily loaded chunks. esbuild can split only ES modules, but VS Code loads
- * CommonJS, so this plugin converts each output file.
- * @type {import('esbuild').Plugin}
- */
-const toCommonJs = {
-  name: 'to-commonjs',
-  setup(builder) {
-    builder.onEnd(async ({ outputFiles = [], metafile }) => {
-      const converted = outputFiles.map(async ({ path, text }) => {
-        const name = relative('.', path).replaceAll('\\', '/');
-        const { code } = await transform(linkDirectly(text), {
-          format: 'cjs',
-          platform: 'node',
-          target: 'es2022',
-          minify: production,
-          sourcemap: production ? false : 'inline',
-          supported: { 'dynamic-import': false },
-          // `__dirname` is dist/ in every chunk, whether or not the chunks are packed.
-          define: production || dirname(name) === 'dist' ? {} : { __dirname: 'module.dist' },
-          banner: `"use strict";${production ? '' : 'module.dist=require("path").dirname(__dirname);'}`,
-        });
-        return /** @type {const} */ ([name, code]);
-      });
-      const codes = new Map(await Promise.all(converted));
-      rmSync('dist/chunks', { recursive: true, force: true });
-      for (const [path, code] of production && metafile ? pack(codes, metafile.outputs) : codes) {
-        mkdirSync(dirname(path), { recursive: true });
-        if (path !== 'dist/cli.js') writeFileSync(path, code);
-        else writeFileSync(path, `#!/usr/bin/env node\n${code}`, { mode: 0o755 });
-      }
-    });
-  },
-};
-
-/**
- * Finds the chunks that `zkw` can reach.
- * @param {import('esbuild').Metafile['outputs']} outputs
- */
-function findCoreChunks(outputs) {
-  const core = new Set(['dist/cli.js', 'dist/sandbox.js']);
-  for (const path of core) {
-    for (const { path: next } of outputs[path]?.imports ?? []) if (next in outputs) core.add(next);
-  }
-  return core;
-}
-
-/**
- * Packs the chunks into two files: core.js with all that `zkw` can reach, and editor.js with the
- * rest. loader.js knows each chunk's byte range and compiles a chunk when it is first required.
- * That is faster than a file per chunk, and compresses better.
- * @param {Map<string, string>} codes by path
- * @param {import('esbuild').Metafile['outputs']} outputs
- * @returns {[string, string][]} the files to write
- */
-function pack(codes, outputs) {
-  const core = findCoreChunks(outputs);
-  const ids = new Map([...codes.keys()].map((path, id) => [basename(path), id]));
-  const files = { core: '', editor: '' };
-  const sizes = { core: 0, editor: 0 };
-  const ranges = [...codes].map(([path, code]) => {
-    const file = core.has(path) ? 'core' : 'editor';
-    const linked = code.replace(/require\("\.[./\w]*\/([\w.-]+\.js)"\)/g, (call, name) =>
-      ids.has(name) ? `require(${ids.get(name)})` : call,
-    );
-    const text = `(function(module,exports,require){${linked}});\n`;
-    files[file] += text;
-    return [file, sizes[file], (sizes[file] += Buffer.byteLength(text))];
-  });
-  const loader = `const ranges=${JSON.stringify(ranges)},files={},loaded=[];
-const load=module.exports=(id)=>{
-if(typeof id==="string")return require(id);
-if(loaded[id])return loaded[id].exports;
-const [name,start,end]=ranges[id],filename=require("path").join(__dirname,name+".js");
-const code=(files[name]??=require("fs").readFileSync(filename)).toString("utf8",start,end);
-const chunk={exports:{}};
-require("vm").compileFunction("return"+code,["__filename","__dirname"],{filename:filename+"#"+id})(filename,__dirname)(chunk,chunk.exports,load);
-return(loaded[id]=chunk).exports};`;
-  return [
-    ['dist/loader.js', loader],
-    ['dist/core.js', files.core],
-    ['dist/editor.js', files.editor],
-    ...Object.keys(PROGRAMS).map(
-      /** @returns {[string, string]} */
-      (name) => [
-        `dist/${name}.js`,
-        `module.exports=require("./loader.js")(${ids.get(`${name}.js`)});`,
-      ],
-    ),
-  ];
-}
+/** The globals of CommonJS, which our sources and some libraries use. */
+const COMMONJS_GLOBALS = [
+  'import { createRequire as __createRequire } from "node:module";',
+  'const require = __createRequire(import.meta.url);',
+  'const __filename = require("node:url").fileURLToPath(import.meta.url);',
+  'const __dirname = require("node:path").dirname(__filename);',
+].join(' ');
 
 /** @type {import('esbuild').BuildOptions[]} */
 const targets = [
   {
     ...node,
+    entryPoints: {
+      extension: 'src/extension.ts',
+      sandbox: 'src/sandbox/worker.ts',
+      loadTest: 'src/services/capacity/loadTest/worker.ts',
+    },
+    outdir: 'dist',
+    external: ['vscode'],
+  },
+  // Parsing all of zkw would make a short command two thirds slower, so it is split at each
+  // `import()`. esbuild can split only ES modules.
+  {
+    ...node,
     format: 'esm',
     splitting: true,
-    entryPoints: PROGRAMS,
-    outdir: 'dist',
-    chunkNames: 'chunks/[name]-[hash]',
-    external: ['vscode'],
-    sourcemap: production ? false : 'inline',
-    write: false,
-    plugins: [toCommonJs],
+    entryPoints: ['src/cli.ts'],
+    outdir: 'dist/zkw',
+    outExtension: { '.js': '.mjs' },
+    banner: { js: COMMONJS_GLOBALS },
   },
+  // The executable is CommonJS, so that the terminal's launcher can `require` it.
+  { stdin: { contents: '#!/usr/bin/env node\nimport("./zkw/cli.mjs");' }, outfile: 'dist/cli.js' },
 ];
 
 /** The builds of the web workers, for the notices. @type {import('esbuild').Metafile[]} */
@@ -207,7 +103,8 @@ const workerText = {
   },
 };
 
-// Otherwise the pages of an earlier build would be packaged too.
+// Chunks are named after their content, so those of earlier builds would pile up and be packaged.
+rmSync('dist/zkw', { recursive: true, force: true });
 if (production) rmSync('dist/media', { recursive: true, force: true });
 const webviews = readdirSync('media', { recursive: true, encoding: 'utf8' })
   .filter((file) => /^main\.tsx?$/.test(basename(file)))
@@ -262,9 +159,14 @@ const reporter = {
 function writeNotices(builds) {
   const imported = builds.flatMap(({ inputs }) => Object.keys(inputs));
   const all = builds.flatMap((it) => listBundledFiles(it));
-  const core = builds.flatMap((it) => listBundledFiles(it, findCoreChunks(it.outputs)));
+  const zkw = builds.flatMap((it) =>
+    listBundledFiles(
+      it,
+      Object.keys(it.outputs).filter((path) => /^dist\/(zkw|sandbox)/.test(path)),
+    ),
+  );
   writeFileSync('dist/ThirdPartyNotices.txt', formatNotices(all, imported));
-  writeFileSync('dist/ThirdPartyNotices.zkw.txt', formatNotices(core, imported));
+  writeFileSync('dist/ThirdPartyNotices.zkw.txt', formatNotices(zkw, imported));
 }
 
 if (watch) {

@@ -1,7 +1,8 @@
 // @ts-check
 /**
  * `npm run package` builds and verifies the .vsix and the npm tarball, and puts them in
- * dist/packages/. With the path of a tarball as its argument, it only runs the smoke test on that.
+ * dist/packages/ with their source maps. With the path of a tarball as its argument, it only
+ * runs the smoke test on that.
  */
 
 import { cp, mkdtemp, rm, stat } from 'node:fs/promises';
@@ -19,6 +20,7 @@ async function buildPackages() {
   try {
     const packages = await packProject(folder);
     await verifyPackages(packages);
+    await cp(packages.maps, join(output, 'source-maps'), { recursive: true });
     for (const file of [packages.vsix, packages.npm]) {
       const copy = join(output, basename(file));
       await cp(file, copy);

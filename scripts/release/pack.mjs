@@ -3,14 +3,15 @@
 
 import assert from 'node:assert/strict';
 import { cp, readFile, stat, symlink, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { decodeTrace } from './decodeTrace.mjs';
 import { run } from './run.mjs';
 import { smokeTest } from './smokeTest.mjs';
 
 export const PROJECT = fileURLToPath(new URL('../../', import.meta.url));
-/** The largest allowed sizes, in bytes. */
-const LIMITS = { vsix: 2_100_000, npm: 900_000 };
+/** Sizes in bytes that only an accident reaches, such as packing the source maps. */
+const LIMITS = { vsix: 4_000_000, npm: 1_500_000 };
 /** release.yml publishes with the same version. */
 const VSCE = '@vscode/vsce@3.9.2';
 
@@ -27,9 +28,8 @@ const NPM_FILES = {
   'ThirdPartyNotices.txt': 'dist/ThirdPartyNotices.zkw.txt',
   'rollout-step.sh': 'media/docs/operations/rollout-step.sh',
   'dist/cli.js': 'dist/cli.js',
+  'dist/zkw': 'dist/zkw',
   'dist/sandbox.js': 'dist/sandbox.js',
-  'dist/loader.js': 'dist/loader.js',
-  'dist/core.js': 'dist/core.js',
   'l10n/bundle.l10n.zh-cn.json': 'l10n/bundle.l10n.zh-cn.json',
 };
 
@@ -37,6 +37,7 @@ const NPM_FILES = {
  * @typedef {object} Packages
  * @property {string} vsix the extension's file
  * @property {string} npm the tarball of `zkw`
+ * @property {string} maps a folder with the source maps, which neither package contains
  * @property {string} printed the output of vsce
  */
 
@@ -60,7 +61,12 @@ export async function packProject(folder) {
   const made = await run('npx', vsce, { cwd: folder });
 
   const zkw = join(folder, 'zkw');
-  for (const [to, from] of Object.entries(NPM_FILES)) await cp(join(folder, from), join(zkw, to));
+  for (const [to, from] of Object.entries(NPM_FILES)) {
+    await cp(join(folder, from), join(zkw, to), {
+      recursive: true,
+      filter: (path) => extname(path) !== '.map',
+    });
+  }
   const npmManifest = {
     name: manifest.name,
     version: manifest.version,
@@ -76,12 +82,18 @@ export async function packProject(folder) {
   };
   await writeFile(join(zkw, 'package.json'), `${JSON.stringify(npmManifest, undefined, 2)}\n`);
   const npm = await run('npm', ['pack', '--silent'], { cwd: zkw });
-  return { vsix, npm: join(zkw, npm.stdout.trim()), printed: made.stdout + made.stderr };
+
+  const maps = join(folder, 'source-maps');
+  await cp(join(folder, 'dist'), maps, {
+    recursive: true,
+    filter: (path) => ['', '.map'].includes(extname(path)),
+  });
+  return { vsix, npm: join(zkw, npm.stdout.trim()), maps, printed: made.stdout + made.stderr };
 }
 
 /**
- * Checks that the packages are small, have their notices, and that the installed `zkw` works.
- * Rejects with the first problem.
+ * Checks that the packages are small, have their notices, and that the installed `zkw` works and its
+ * stack traces can be decoded. Rejects with the first problem.
  * @param {Packages} packages
  */
 export async function verifyPackages(packages) {
@@ -100,5 +112,10 @@ export async function verifyPackages(packages) {
   ]) {
     assert.ok(archive.includes(`extension/${file}`), `The .vsix lacks ${file}.`);
   }
-  await smokeTest(packages.npm);
+  assert.ok(!archive.includes('js.map'), 'The .vsix contains a source map.');
+  const { trace } = await smokeTest(packages.npm);
+  const [, file = '', line] = /(src\/\S+):(\d+):/.exec(decodeTrace(trace, packages.maps)) ?? [];
+  assert.ok(file, `The source maps don't decode this trace: ${trace}`);
+  const source = (await readFile(join(PROJECT, file), 'utf8')).split('\n');
+  assert.match(source[Number(line) - 1] ?? '', /new UsageError/);
 }

@@ -16,12 +16,13 @@ const TIMEOUT_MS = 120_000;
  * Installs the tarball into an empty prefix, and uses `zkw` against its own sandbox. Rejects with
  * the first problem.
  * @param {string} tarball
+ * @returns {Promise<{ trace: string }>} the stack trace of a usage error
  */
 export async function smokeTest(tarball) {
   const prefix = await mkdtemp(join(tmpdir(), 'zkw smoke-'));
   try {
     await run('npm', ['install', '--global', '--offline', '--prefix', prefix, resolve(tarball)]);
-    await useInstalled(prefix);
+    return await useInstalled(prefix);
   } finally {
     await rm(prefix, { recursive: true, force: true, maxRetries: 5 });
   }
@@ -35,8 +36,8 @@ async function useInstalled(prefix) {
   // The journal goes into the prefix, and the user's saved connections are ignored.
   const state = { XDG_STATE_HOME: prefix, ZKW_CONNECTIONS: undefined };
   /** @param {string[]} args */
-  const zkw = async (args, locale = 'C') => {
-    const env = { ...process.env, ...state, LC_ALL: locale };
+  const zkw = async (args, variables = {}) => {
+    const env = { ...process.env, ...state, LC_ALL: 'C', ...variables };
     const options = { cwd: prefix, env, timeout: TIMEOUT_MS };
     return (await run(join(prefix, bin, 'zkw'), args, options)).stdout.trim();
   };
@@ -45,7 +46,7 @@ async function useInstalled(prefix) {
   assert.match(await read('rollout-step.sh'), /^#!\/bin\/sh/);
   assert.equal(await zkw(['--version']), JSON.parse(await read('package.json')).version);
   assert.match(await zkw(['presets']), /twemproxy-ketama/);
-  assert.match(await zkw(['--help'], 'zh_CN.UTF-8'), /节点/);
+  assert.match(await zkw(['--help'], { LC_ALL: 'zh_CN.UTF-8' }), /节点/);
 
   // Started without the launcher, because killing a .cmd file leaves its program running.
   const sandbox = spawn(process.execPath, [join(installed, 'dist/cli.js'), 'sandbox'], {
@@ -69,4 +70,5 @@ async function useInstalled(prefix) {
     sandbox.kill();
     await closed;
   }
+  return { trace: await zkw(['nonsense'], { NODE_DEBUG: 'zkw' }).catch(({ stderr }) => stderr) };
 }

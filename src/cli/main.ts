@@ -1,3 +1,4 @@
+import { debuglog } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import { findCommand } from './commandTable';
 import { parseCommandLine } from './parser';
@@ -62,6 +63,9 @@ async function runCommand(argv: readonly string[]): Promise<number> {
         ? l10n.t('{0} (see {1})', error.message, help)
         : describeFileError(error);
     printError(message);
+    // For bug reports, NODE_DEBUG=zkw adds the frames. The raw message may hold hostile text.
+    if (error instanceof Error)
+      debuglog('zkw')('\n%s', error.stack?.match(/^ {4}at \P{C}*$/gmu)?.join('\n'));
     await printJsonError(argv, failure, message);
     const code = ERROR_CODES[failure.code];
     return code === EXIT.failed ? errorCode : code;

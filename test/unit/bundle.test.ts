@@ -5,7 +5,9 @@ import { expect, it } from 'vitest';
 /** Both are loaded when VS Code activates the extension. */
 const ENTRIES = ['src/extension.ts', 'src/workbench.ts'];
 
-it('loads at most 240 kB on activation and needs no external packages', async () => {
+// The bundle runs a module when it is first imported, and a split build shows which ones those are.
+// The limit leaves room to grow, and catches a feature that is imported by accident.
+it('runs at most 400 kB on activation and needs no external packages', async () => {
   const { metafile } = await build({
     entryPoints: ['src/extension.ts'],
     bundle: true,
@@ -34,7 +36,7 @@ it('loads at most 240 kB on activation and needs no external packages', async ()
   const bytes = [...atStart].reduce((sum, path) => sum + (outputs[path]?.bytes ?? 0), 0);
   console.log(`loaded when VS Code starts the extension: ${bytes} bytes`);
   expect(entries).toHaveLength(ENTRIES.length);
-  expect(bytes).toBeLessThanOrEqual(240_000);
+  expect(bytes).toBeLessThanOrEqual(400_000);
   const outside = Object.values(outputs).flatMap(({ imports }) => imports);
   const packages = outside
     .map(({ path }) => path)

@@ -33,7 +33,7 @@ export interface PastState {
 }
 
 /** The bundled sandbox worker, which is next to `zkw`. */
-export const sandboxWorkerFile = (): string => join(__dirname, 'sandbox.js');
+export const sandboxWorkerFile = (): string => join(__dirname, '../sandbox.js');
 
 /**
  * Parses the value of `--at`.

@@ -172,7 +172,7 @@ describe('zkw', () => {
   /** Installs zkw as `npm link` does: `prefix/bin/zkw` points into a clone. */
   async function install(name: string, packageFolder?: string) {
     const file = (path: string): string => kerberos.file(join(name, path));
-    for (const part of ['dist/cli.js', 'dist/chunks']) {
+    for (const part of ['dist/cli.js', 'dist/zkw']) {
       await cp(join(import.meta.dirname, '../../..', part), file(`clone/${part}`), {
         recursive: true,
       });
