@@ -132,6 +132,8 @@ async function startSandbox(built, churn, lifetime) {
  */
 async function startZooKeeper(built, churn, lifetime) {
   const server = await step('ZooKeeper is running', async () => {
+    const { requirePrograms } = await import('../test/tools/programs/provide.mjs');
+    await requirePrograms(['Java', 'ZooKeeper']);
     const { startStandalone } = await import('../test/tools/zookeeper/server.mjs');
     return startStandalone({ extraConfig: { 'admin.enableServer': true } });
   });

@@ -1,28 +1,16 @@
 // @ts-check
 
+import { delimiter } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
-import { UI_FEATURES } from './tools/suites.mjs';
+import { searchPath } from './tools/programs/find.mjs';
+import { SUITES, UI_FEATURES } from './tools/suites.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 let order = 0;
 
-/**
- * Tests that depend on the server version: operations, four-letter words and security. `npm run
- * test:long` adds tests that are less likely to depend on it.
- */
-const SERVERS = [
-  ...['engineOps', 'engineSecurity', 'ensembleLive', 'serverCommands'],
-  ...(process.env['ZKW_LONG']
-    ? [
-        ...['configEnsemble', 'editDelete', 'editMove', 'editRestore', 'editZnodes'],
-        ...['engineFaults', 'kerberos', 'linkSecurity', 'zkwWrites', 'zkwZnodes'],
-        'heapTerms.long',
-      ]
-    : []),
-].map((name) => `test/integration/**/${name}.test.ts`);
-/** Except in long runs, the slowest of those tests run only against the newer server version. */
-const OTHERS = process.env['ZKW_LONG'] ? '*' : '!(engineSecurity|ensembleLive|serverCommands)';
+/** @param {string} suite */
+const filesOf = (suite) => SUITES.find(({ name }) => name === suite)?.files([]) ?? [];
 
 /** Unit tests that can't run on Windows: they need a POSIX shell, or compare paths with `/`. */
 const POSIX_ONLY = ['architecture', 'installZkw', 'kubernetesStages'].map(
@@ -53,7 +41,8 @@ const project = (name, include, seconds, workers = 1, zookeeper) => ({
     maxWorkers: workers,
     tags: name === 'ui' ? UI_FEATURES.map((feature) => ({ name: feature })) : [],
     setupFiles: ['seeds', 'stateFolder', 'reservedNames'].map((file) => `test/tools/${file}.ts`),
-    env: zookeeper ? { ZKW_ZOOKEEPER: zookeeper } : {},
+    env: { PATH: searchPath().join(delimiter), ...(zookeeper && { ZKW_ZOOKEEPER: zookeeper }) },
+    ...(name !== 'unit' && { runner: 'test/tools/programs/skippingRunner.mjs' }),
     // These suites keep no module-level state, so their files can share a process.
     isolate: !/^(unit|integration|ui)/.test(name),
     // Shares compiled modules between projects and across runs.
@@ -81,8 +70,8 @@ export default defineConfig({
     },
     projects: [
       unit,
-      project('integration', [`test/integration/**/${OTHERS}.test.ts`], 180, 3, '3.8'),
-      project('integration-3.9', SERVERS, 180, 2, '3.9'),
+      project('integration', filesOf('integration'), 180, 3),
+      project('integration-3.9', filesOf('integration-3.9'), 180, 2, '3.9'),
       project('ui', ['test/ui/*.test.ts'], 180, 2),
       project('bench', ['test/bench/*.bench.ts'], 600),
       project('calibration', ['test/bench/model/*.bench.ts'], 600),

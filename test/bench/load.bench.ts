@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { it, onTestFinished } from 'vitest';
-import { ensureDebianPackages } from '../tools/debian.mjs';
 import { startStandalone } from '../tools/zookeeper/server.mjs';
 import { quantile, record } from './measure';
 
@@ -47,7 +46,6 @@ function readTimes(capture: Buffer, port: number): number[] {
 
 /** The load test must report the server's latency, and not its own. Capturing needs root. */
 it.runIf(process.getuid?.() === 0)('reports the latencies that tcpdump sees', async () => {
-  await ensureDebianPackages(['tcpdump'], 'the benchmark of `zkw load`');
   const server = await startStandalone();
   onTestFinished(() => server.stop());
   const folder = await mkdtemp(join(tmpdir(), 'zkw-load-'));

@@ -5,7 +5,7 @@ import type { RingChoices } from '../../src/domain/rings/choices';
 import type { FromRingPage, ToRingPage } from '../../src/protocol/ring';
 import { RingController } from '../../src/ui/rings/controller';
 import { toListedMembers, INITIAL_FEED_STATE } from '../../src/ui/rings/feed';
-import { CHROMIUM_FLAGS, ensureChromium } from '../tools/vscode/chromium.mjs';
+import { CHROMIUM_FLAGS, findChromium } from '../tools/vscode/chromium.mjs';
 
 const BUNDLE = fileURLToPath(new URL('../../dist/media/rings/', import.meta.url));
 
@@ -40,7 +40,7 @@ export interface RingPage {
 /** Opens the page. The controller's messages are held until the test passes them in with `put`. */
 export async function openRingPage(choices: RingChoices): Promise<RingPage> {
   const browser = await chromium.launch({
-    executablePath: await ensureChromium(),
+    executablePath: findChromium(),
     args: CHROMIUM_FLAGS,
   });
   const page = await browser.newPage({ viewport: { width: 1280, height: 1000 } });

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Page } from 'playwright-core';
-import { ensureDebianPackages } from '../tools/debian.mjs';
 
 export interface Film {
   /** Captures the window as a frame that lasts `ms` milliseconds. */
@@ -30,7 +29,6 @@ const POINTER = `(() => {
 })()`;
 
 export async function startFilm(page: Page): Promise<Film> {
-  await ensureDebianPackages(['webp'], 'the moving picture');
   const folder = await mkdtemp(join(tmpdir(), 'zkw-film-'));
   const frames: string[] = [];
   await page.evaluate(POINTER);

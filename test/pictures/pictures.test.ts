@@ -5,7 +5,7 @@ import { encodeUtf8 } from '../../src/domain/common/textCoding';
 import { childPath, type ZPath } from '../../src/domain/znodes/path';
 import { curatorInstance, INVENTORY } from '../../src/sandbox/sample/data/curator';
 import { createNodeClient } from '../../src/zk/engine/nodeClient';
-import { ensureChromium } from '../tools/vscode/chromium.mjs';
+import { findChromium } from '../tools/vscode/chromium.mjs';
 import { Dialog } from '../ui/support/dialog';
 import { cleanUpAfterFailures } from '../ui/support/failures';
 import { openSample, type Sample } from '../ui/support/sample';
@@ -17,7 +17,7 @@ import { startFilm } from './film';
 
 /** The Marketplace does not accept SVG icons. */
 it('renders the extension icon', async () => {
-  const browser = await chromium.launch({ executablePath: await ensureChromium() });
+  const browser = await chromium.launch({ executablePath: findChromium() });
   const page = await browser.newPage({ viewport: { width: 256, height: 256 } });
   const glyph = await readFile('media/icon.svg', 'utf8');
   await page.setContent(`<style>

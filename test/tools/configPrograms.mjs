@@ -6,16 +6,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { ensureDebianPackages } from './debian.mjs';
 
 const run = promisify(execFile);
-
-export const CONFIG_PACKAGES = ['prometheus', 'haproxy', 'nginx', 'nutcracker', 'systemd'];
-
-/** @returns {Promise<void>} rejects if a program is missing and can't be installed */
-export function ensureConfigPrograms() {
-  return ensureDebianPackages(CONFIG_PACKAGES, 'checking written configuration files');
-}
 
 /**
  * Runs a program and returns its stdout and stderr. On failure, throws an error that includes both.
@@ -69,14 +61,12 @@ const PROXY = 'frontend any\n    mode http\n    timeout client 1s\n    bind 127.
 
 /** @param {string} text one or more backends; a dummy frontend is added */
 export const checkHaproxy = (text) =>
-  withFile('haproxy.cfg', PROXY + text, (path) =>
-    runProgram('/usr/sbin/haproxy', ['-c', '-f', path]),
-  );
+  withFile('haproxy.cfg', PROXY + text, (path) => runProgram('haproxy', ['-c', '-f', path]));
 
 /** @param {string} text an `upstream` block, which is wrapped in an `http` block */
 export const checkNginx = (text) =>
   withFile('nginx.conf', `events {}\npid /dev/null;\nhttp {\n${text}}\n`, (path) =>
-    runProgram('/usr/sbin/nginx', ['-t', '-c', path]),
+    runProgram('nginx', ['-t', '-c', path]),
   );
 
 /** @param {string} text */

@@ -1,7 +1,7 @@
 // @ts-check
 
 import { fileURLToPath } from 'node:url';
-import { ensureKazoo } from './zookeeper/installKazoo.mjs';
+import { findPython } from './programs/find.mjs';
 import { JsonLines } from './zookeeper/jsonLines.mjs';
 import { bytes, statOf } from './zookeeper/kazooData.mjs';
 
@@ -177,7 +177,7 @@ export class Kazoo {
  * @returns {Promise<Kazoo>} connected
  */
 export async function startKazoo(connectString, options = {}) {
-  const python = await ensureKazoo();
+  const python = await findPython('kazoo');
   const script = fileURLToPath(new URL('./kazoo.py', import.meta.url));
   // -I keeps the script's folder off sys.path, where kazoo.py would shadow the kazoo module.
   const lines = new JsonLines(python, ['-I', script]);

@@ -6,15 +6,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ensureDebianPackages } from './debian.mjs';
 import { startGuarded } from './zookeeper/guardedProcess.mjs';
 import { freePorts, listens } from './zookeeper/ports.mjs';
 
-/** The last two packages are needed to compile the `kerberos` module. */
-export const KERBEROS_PACKAGES = [
-  ...['krb5-kdc', 'krb5-admin-server', 'krb5-user'],
-  ...['g++', 'libkrb5-dev'],
-];
 export const REALM = 'ZKW.TEST';
 /** The password of every test user. */
 export const PASSWORD = 'alice secret';
@@ -37,7 +31,6 @@ async function run(program, args, input = '') {
 
 /** Starts the KDC. Until `stop` is called, the KRB5 environment variables point to this realm. */
 export async function startKerberos() {
-  await ensureDebianPackages(KERBEROS_PACKAGES, 'the Kerberos tests');
   const folder = await mkdtemp(join(tmpdir(), 'zkw-kerberos-'));
   /** @param {string} name */
   const file = (name) => join(folder, name);
@@ -75,8 +68,8 @@ export async function startKerberos() {
   }
 `,
   );
-  await run('/usr/sbin/kdb5_util', ['create', '-s', '-r', REALM, '-P', 'master']);
-  const command = ['/usr/sbin/krb5kdc', '-n'];
+  await run('kdb5_util', ['create', '-s', '-r', REALM, '-P', 'master']);
+  const command = ['krb5kdc', '-n'];
   const kdc = await startGuarded({ command, logFile: file('log'), directory: folder });
   while (!(await listens(port))) await sleep(20);
 
@@ -84,7 +77,7 @@ export async function startKerberos() {
    * Runs kadmin commands against the realm's database.
    * @param {string[]} lines
    */
-  const kadmin = (...lines) => run('/usr/sbin/kadmin.local', [], `${lines.join('\n')}\n`);
+  const kadmin = (...lines) => run('kadmin.local', [], `${lines.join('\n')}\n`);
   return {
     file,
     address,

@@ -3,54 +3,71 @@
 
 import { spawn } from 'node:child_process';
 import { constants, setPriority } from 'node:os';
-import { prepare } from './prepare.mjs';
-import { PROJECT } from './suites.mjs';
+import { provide } from './programs/provide.mjs';
+import { broken, PROJECT } from './suites.mjs';
 
-/** @typedef {import('./suites.mjs').Suite} Suite */
+/** @typedef {import('./programs/provide.mjs').Missing} Missing */
 /** @typedef {import('./suites.mjs').Result} Result */
-/** @typedef {{ suite: Suite, result: Result, seconds: number }} Outcome */
-
-/** Two suites can overlap their idle time. Running more would make tests time out. */
-const LANES = 2;
+/** @typedef {{ name: string, suite: import('./suites.mjs').Suite, filters: readonly string[] }} Run */
+/** @typedef {{ name: string, result: Result, missing: Missing, seconds: number }} Outcome */
 
 /**
- * Runs each suite as soon as a lane is free. CPU-bound suites get a lower priority, so they don't
- * delay tests that depend on timers or windows.
- * @param {readonly Suite[]} suites
- * @param {readonly string[]} filters
- * @returns {Promise<Outcome[]>} in the order of the suites
+ * Installs every suite's programs in the background. A free lane takes the first suite whose
+ * programs are ready, so those that need none start at once.
+ * @param {readonly Run[]} runs
+ * @param {number} lanes
+ * @returns {Promise<Outcome[]>} in the order of the runs
  */
-export async function runSuites(suites, filters) {
-  const ready = prepare(suites.map(({ needs }) => needs));
-  const queue = suites.entries();
+export async function runSuites(runs, lanes) {
+  const isKept = lanes > 1 && runs.length > 1;
+  const waiting = new Map(runs.map((run) => [run, prepare(run)]));
   /** @type {Outcome[]} */
   const outcomes = [];
   const lane = async () => {
-    for (const [at, suite] of queue) {
-      await ready(suite.needs);
-      outcomes[at] = await runSuite(suite, filters, suites.length === 1 ? 'shown' : 'kept');
+    while (waiting.size > 0) {
+      const { run, missing, verdict } = await Promise.race(waiting.values());
+      // The other lane may have been waiting for the same suite.
+      if (!waiting.delete(run)) continue;
+      const start = Date.now();
+      const result = verdict ?? (await runSuite(run, missing, isKept));
+      const seconds = Math.round((Date.now() - start) / 1000);
+      outcomes[runs.indexOf(run)] = { name: run.name, result, missing, seconds };
     }
   };
-  await Promise.all(Array.from({ length: LANES }, lane));
+  await Promise.all(Array.from({ length: lanes }, lane));
   return outcomes;
 }
 
 /**
- * @param {Suite} suite
- * @param {readonly string[]} filters
- * @param {'shown' | 'kept'} output streamed live, or buffered until the suite finishes
- * @returns {Promise<Outcome>}
+ * @param {Run} run
+ * @returns {Promise<{ run: Run, missing: Missing, verdict: Result | undefined }>} with a verdict if
+ *   the suite can't start
  */
-async function runSuite(suite, filters, output) {
-  const start = Date.now();
+async function prepare(run) {
+  const { suite, filters } = run;
+  try {
+    const missing = await provide(suite.programs(filters));
+    const names = Object.keys(missing);
+    return { run, missing, verdict: names.length > 0 ? suite.skip?.(filters, names) : undefined };
+  } catch (error) {
+    return { run, missing: {}, verdict: broken(String(error)) };
+  }
+}
+
+/**
+ * CPU-bound suites get a lower priority, so they don't delay tests that depend on timers or windows.
+ * @param {Run} run
+ * @param {Missing} missing
+ * @param {boolean} isKept whether the output is buffered until the suite finishes
+ * @returns {Promise<Result>}
+ */
+async function runSuite({ name, suite, filters }, missing, isKept) {
   const { program, args, env = {} } = suite.command(filters);
-  const isKept = output === 'kept';
-  if (isKept) console.log(`${clock()} ${suite.name} begins`);
-  else console.log(title(suite));
+  console.log(isKept ? `${clock()} ${name} begins` : title(name));
   const child = spawn(program, args, {
     cwd: PROJECT,
     stdio: ['ignore', isKept ? 'pipe' : 'inherit', isKept ? 'pipe' : 'inherit'],
-    env: { ...process.env, ...env },
+    env: { ...process.env, ...env, ZKW_MISSING: Object.keys(missing).join() },
   });
   if (isKept && !suite.waits && child.pid) {
     setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
@@ -65,13 +82,12 @@ async function runSuite(suite, filters, output) {
     });
     child.on('close', (exitCode) => resolve(exitCode ?? 1));
   });
-  if (isKept) process.stdout.write(`\n${title(suite)}\n${Buffer.concat(kept).toString()}\n`);
-  const seconds = Math.round((Date.now() - start) / 1000);
-  return { suite, result: suite.result(code, filters), seconds };
+  if (isKept) process.stdout.write(`\n${title(name)}\n${Buffer.concat(kept).toString()}\n`);
+  return suite.result(code, filters);
 }
 
-/** @param {Suite} suite */
-function title({ name }) {
+/** @param {string} name */
+function title(name) {
   return `── ${name} ${'─'.repeat(70 - name.length)}`;
 }
 

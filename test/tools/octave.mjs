@@ -3,11 +3,8 @@
 
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { ensureDebianPackages } from './debian.mjs';
 
 const run = promisify(execFile);
-
-export const OCTAVE_PACKAGES = ['octave', 'octave-queueing'];
 
 /** A function call: its name, its arguments and the number of outputs to return. */
 /** @typedef {{ name: string, args: readonly Argument[], outputs: number }} OctaveCall */
@@ -19,7 +16,6 @@ export const OCTAVE_PACKAGES = ['octave', 'octave-queueing'];
  * @returns {Promise<number[][][]>} the outputs of each call, flattened in row-major order
  */
 export async function callOctave(calls) {
-  await ensureDebianPackages(OCTAVE_PACKAGES, 'the comparison with Octave');
   const program = ['pkg load queueing', 'warning("off", "all")', ...calls.map(statement)];
   const running = run('octave-cli', ['--norc', '--quiet'], { maxBuffer: 1e8, timeout: 100_000 });
   running.child.stdin?.end(program.join('\n')); // too long for a command-line argument

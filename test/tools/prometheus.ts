@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { vi } from 'vitest';
-import { ensureDebianPackages } from './debian.mjs';
 import { startGuarded } from './zookeeper/guardedProcess.mjs';
 import { freePorts } from './zookeeper/ports.mjs';
 
@@ -37,7 +36,6 @@ export function pastTimes(now: number, days: number, stepMs = 3_600_000): number
 /** Starts Debian's Prometheus on a loopback port. */
 export async function startPrometheus(options: PrometheusOptions) {
   const { backfill = [], jobs = {}, requiresCredentials } = options;
-  await ensureDebianPackages(['prometheus'], 'reading history');
   const directory = await mkdtemp(join(tmpdir(), 'zkw-prometheus-'));
   const path = (name: string): string => join(directory, name);
   if (backfill.length > 0) {

@@ -10,12 +10,10 @@ import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { ensureDebianPackages } from './debian.mjs';
+import { which } from './programs/find.mjs';
 import { freePorts, listens } from './zookeeper/ports.mjs';
 
 const run = promisify(execFile);
-const SSHD = '/usr/sbin/sshd';
-export const SSH_PACKAGES = ['openssh-client', 'openssh-server'];
 
 /** A local sshd process. */
 class Sshd {
@@ -29,7 +27,7 @@ class Sshd {
   }
 
   async start() {
-    this.#child = spawn(SSHD, ['-D', '-e', '-f', this.config], { stdio: 'ignore' });
+    this.#child = spawn(which('sshd'), ['-D', '-e', '-f', this.config], { stdio: 'ignore' });
     while (!(await listens(this.port))) await sleep(20);
   }
 
@@ -67,7 +65,6 @@ class Sshd {
  * them by name.
  */
 export async function startSshServers() {
-  await ensureDebianPackages(SSH_PACKAGES, 'the SSH tests');
   const folder = await mkdtemp(join(tmpdir(), 'zkw-ssh-'));
   /** @param {string} name */
   const file = (name) => join(folder, name);

@@ -7,6 +7,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { countHostTests } from './countHostTests.mjs';
+import { listNeeds } from './programs/needs.mjs';
 
 export const PROJECT = fileURLToPath(new URL('../..', import.meta.url));
 export const REPORTS = join(PROJECT, 'test/output/reports');
@@ -44,7 +46,15 @@ export const UI_FEATURES = [
 ];
 
 /** @typedef {{ title: string, message: string }} Failure */
-/** @typedef {{ passed: number, failed: number, skipped: number, failures: Failure[] }} Result */
+/**
+ * @typedef {object} Result
+ * @property {number} passed
+ * @property {number} failed
+ * @property {number} skipped tests that don't apply to this system
+ * @property {string[][]} unmet the missing programs of each test that couldn't run
+ * @property {Failure[]} failures
+ */
+/** @typedef {import('./programs/programs.mjs').ProgramName} ProgramName */
 /** @typedef {{ program: string, args: string[], env?: Record<string, string> }} Command */
 
 /**
@@ -53,41 +63,41 @@ export const UI_FEATURES = [
  * @property {'check' | 'tests' | 'long'} group `long` suites run only when requested explicitly
  * @property {boolean} waits whether it mostly waits for servers and windows instead of using the
  *   CPU
- * @property {import('./prepare.mjs').Needs} needs
- * @property {(filter: string) => boolean} [matches] whether a filter selects any test; absent if
- *   the suite takes no filters
+ * @property {(filters: readonly string[]) => string[]} files the test files that the filters select
+ * @property {(filters: readonly string[]) => ProgramName[]} programs the programs of those files
+ * @property {(filters: readonly string[], missing: string[]) => Result} [skip] the result of a
+ *   suite that can't start without all of its programs
  * @property {(filters: readonly string[]) => Command} command
  * @property {(code: number, filters: readonly string[]) => Result} result
  */
 
-/** @type {readonly import('./prepare.mjs').Program[]} */
-const WINDOW = ['browser', 'servers', 'kazoo'];
-/** @type {readonly import('./prepare.mjs').Program[]} */
-const REAL = [
-  'servers',
-  'kazoo',
-  'placement',
-  'octave',
-  'config',
-  'ssh',
-  'kerberos',
-  'hexdump',
-  'zsh',
-];
+/** Integration tests that depend on the server version, and those that are less likely to. */
+const VERSIONED = /\/(engineOps|engineSecurity|ensembleLive|serverCommands)\./;
+const LESS_VERSIONED =
+  /\/(configEnsemble|edit(Delete|Move|Restore|Znodes)|engineFaults|heapTerms|kerberos|linkSecurity|zkw(Writes|Znodes))\./;
+/** Except in long runs, the slowest of those run only against the newer version. */
+const NEWER_ONLY = /\/(engineSecurity|ensembleLive|serverCommands)\./;
 
-const NOTHING = { passed: 0, failed: 0, skipped: 0, failures: [] };
+const isLong = () => Boolean(process.env['ZKW_LONG']);
+
+/** @type {Result} */
+const NOTHING = { passed: 0, failed: 0, skipped: 0, unmet: [], failures: [] };
 
 /**
- * In start order: the longest suites first, and those that use all CPU cores last.
+ * In order of preference, for installing and for starting.
  * @type {readonly Suite[]}
  */
 export const SUITES = [
   ui(),
   host('host', 'oldest'),
   { ...host('host-newest', 'newest'), group: 'long' },
-  vitest('integration-3.9', { programs: ['servers', 'kazoo', 'kerberos'], zookeeper: '3.9' }),
-  vitest('integration', { programs: REAL, zookeeper: '3.8' }),
-  vitest('unit', { programs: [] }),
+  vitest('integration', (file) => isLong() || !NEWER_ONLY.test(file)),
+  vitest(
+    'integration-3.9',
+    (file) => VERSIONED.test(file) || (isLong() && LESS_VERSIONED.test(file)),
+    ['ZooKeeper 3.9'],
+  ),
+  { ...vitest('unit'), waits: false, programs: () => [] },
   // The linter also reports type errors, so `npm run typecheck` would only repeat it.
   check('lint', 'run -s lint'),
   check('format', 'run -s format -- --check'),
@@ -105,7 +115,8 @@ function check(name, command) {
     name,
     group: 'check',
     waits: false,
-    needs: { programs: [] },
+    files: () => [],
+    programs: () => [],
     command: () => ({ program: 'npm', args: command.split(' ') }),
     result: (code) => (code === 0 ? { ...NOTHING, passed: 1 } : broken()),
   };
@@ -114,10 +125,13 @@ function check(name, command) {
 /**
  * Creates a suite for a project in test/vitest.config.mjs.
  * @param {string} name
- * @param {Suite['needs']} needs
+ * @param {(file: string) => boolean} includes
+ * @param {readonly ProgramName[]} shared programs that all of its tests need
  * @returns {Suite}
  */
-function vitest(name, needs) {
+function vitest(name, includes = () => true, shared = []) {
+  /** @type {Suite['files']} */
+  const files = (filters) => testFiles(name.replace(/-.*/, ''), filters).filter(includes);
   const report = join(REPORTS, `${name}.json`);
   const program = join(PROJECT, 'node_modules/vitest/vitest.mjs');
   const args = [program, 'run', '--config', 'test/vitest.config.mjs', '--project', name];
@@ -130,12 +144,9 @@ function vitest(name, needs) {
   return {
     name,
     group: 'tests',
-    waits: needs.programs.length > 0,
-    needs,
-    matches: (filter) =>
-      testFiles(name.replace(/-.*/, '')).some((file) =>
-        file.toLowerCase().includes(filter.toLowerCase()),
-      ),
+    waits: true,
+    files,
+    programs: (filters) => [...programsOf(files(filters)), ...shared],
     command: (filters) => ({
       program: process.execPath,
       args: [...args, ...reporters, ...filters],
@@ -147,20 +158,32 @@ function vitest(name, needs) {
 
 /** The UI tests, whose filters are `UI_FEATURES`. @returns {Suite} */
 function ui() {
-  const suite = vitest('ui', { programs: WINDOW, vscode: ['oldest', 'newest'] });
+  const suite = vitest('ui');
   return {
     ...suite,
-    matches: (feature) => UI_FEATURES.includes(feature),
+    files: (features) => (features.every((it) => UI_FEATURES.includes(it)) ? suite.files([]) : []),
+    programs: () => suite.programs([]),
     command: (features) =>
       suite.command(features.length > 0 ? [`--tagsFilter=${features.join(' or ')}`] : []),
   };
 }
 
-/** The test files in a folder of test/, relative to the project. @param {string} folder */
-function testFiles(folder) {
+/**
+ * Lists the test files in a folder of test/, relative to the project.
+ * @param {string} folder
+ * @param {readonly string[]} filters parts of paths, of which one must match if there are any
+ */
+function testFiles(folder, filters) {
+  const parts = filters.length > 0 ? filters : [''];
   return readdirSync(join(PROJECT, 'test', folder), { recursive: true, encoding: 'utf8' })
-    .filter((path) => path.endsWith('.test.ts'))
-    .map((path) => `test/${folder}/${path.replaceAll('\\', '/')}`);
+    .filter((path) => path.endsWith('.test.ts') && (isLong() || !path.endsWith('.long.test.ts')))
+    .map((path) => `test/${folder}/${path.replaceAll('\\', '/')}`)
+    .filter((path) => parts.some((part) => path.toLowerCase().includes(part.toLowerCase())));
+}
+
+/** @param {readonly string[]} files */
+function programsOf(files) {
+  return files.flatMap(listNeeds).map(({ program }) => program);
 }
 
 /**
@@ -170,19 +193,36 @@ function testFiles(folder) {
  * @returns {Suite}
  */
 function host(name, version) {
+  /** @type {Suite['files']} */
+  const files = (filters) => testFiles('host', filters);
   const report = join(REPORTS, `${name}.json`);
   return {
     name,
     group: 'tests',
     waits: true,
-    needs: { programs: WINDOW, vscode: [version] },
-    matches: (filter) => testFiles('host').some((file) => new RegExp(filter).test(basename(file))),
+    files,
+    programs: (filters) => [
+      ...programsOf(files(filters)),
+      'Chrome or Chromium',
+      `the ${version} VS Code`,
+    ],
+    skip: (filters, missing) => ({
+      ...NOTHING,
+      unmet: files(filters).flatMap((file) => {
+        const length = countHostTests(join(PROJECT, 'dist', file.replace(/ts$/, 'js')));
+        return Array.from({ length }, () => missing);
+      }),
+    }),
     command: (filters) => ({
       program: process.execPath,
-      args: [join(PROJECT, 'test/tools/run-host.mjs'), version, ...filters],
+      args: [
+        join(PROJECT, 'test/tools/run-host.mjs'),
+        version,
+        ...files(filters).map((file) => `^${basename(file, '.ts')}$`),
+      ],
       env: { ZKW_HOST_REPORT: report },
     }),
-    result: (code) => resultOf(code, () => readReport(report)),
+    result: (code) => resultOf(code, () => ({ ...NOTHING, ...readReport(report) })),
   };
 }
 
@@ -197,21 +237,22 @@ function readReport(path) {
 /**
  * Summarizes a vitest report. If a hook or import fails, vitest marks the file's tests as skipped,
  * but they count as failed here.
- * @typedef {{ status: string, fullName: string, tags: string[], failureMessages: string[] }}
- *   VitestTest
+ * @typedef {{ status: string, fullName: string, tags: string[], failureMessages: string[],
+ *   meta: { missing?: string[] } }} VitestTest
  * @param {{ testResults: { name: string, status: string, message: string, assertionResults:
  *   VitestTest[] }[] }} report
  * @param {readonly string[]} tags if not empty, only tests with one of these tags count
  * @returns {Result}
  */
 function vitestResult({ testResults }, tags) {
-  const result = { ...NOTHING, failures: /** @type {Failure[]} */ ([]) };
+  const result = structuredClone(NOTHING);
   for (const { name, status, message, assertionResults } of testResults) {
     const file = relative(PROJECT, name);
     const failedBefore = result.failed;
     for (const test of assertionResults) {
       if (tags.length > 0 && !tags.some((tag) => test.tags.includes(tag))) continue;
       if (test.status === 'passed') result.passed++;
+      else if (test.meta.missing) result.unmet.push(test.meta.missing);
       else if (test.status === 'failed' || status === 'failed') {
         result.failed++;
         const title = `${file} › ${test.fullName}`;
@@ -236,14 +277,14 @@ function vitestResult({ testResults }, tags) {
 function resultOf(code, read) {
   try {
     const result = read();
-    if (result.failed > 0 || (code === 0 && result.passed > 0)) return result;
-    return { ...broken(), passed: result.passed, skipped: result.skipped };
+    if (result.failed > 0 || (code === 0 && result.passed + result.unmet.length > 0)) return result;
+    return { ...result, failed: 1, failures: broken().failures };
   } catch (error) {
     return broken(String(error));
   }
 }
 
-/** @param {string} [message] @returns {Result} */
-function broken(message = 'see what it printed') {
+/** The result of a suite that failed as a whole. @param {string} [message] @returns {Result} */
+export function broken(message = 'see what it printed') {
   return { ...NOTHING, failed: 1, failures: [{ title: 'the run itself', message }] };
 }

@@ -6,7 +6,6 @@ import { promisify } from 'node:util';
 import { onTestFinished } from 'vitest';
 import { sumOf } from '../../../src/domain/common/arithmetic';
 import { makeTlsFiles, PASSPHRASE } from '../../integration/tlsFiles';
-import { ensureDebianPackages } from '../../tools/debian.mjs';
 import { freePorts } from '../../tools/zookeeper/ports.mjs';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 
@@ -40,7 +39,6 @@ export async function startServers(transport: 'plain' | 'tls') {
   const [generator, library, slowDisk] = ['load', 'slowDisk.so', 'slow'].map((name) =>
     join(folder, name),
   ) as [string, string, string];
-  await ensureDebianPackages(['gcc', 'libc6-dev', 'libssl-dev'], 'the load generator');
   const compile = (...args: string[]) => run('gcc', ['-O2', ...args], { cwd: import.meta.dirname });
   await compile('-o', generator, 'load.c', '-lssl', '-lcrypto', '-lm');
   await compile('-o', library, 'slowDisk.c', '-shared', '-fPIC');

@@ -10,6 +10,7 @@ import {
 import type { ZkClient } from '../../../src/zk/api/client';
 import { RateLimiter } from '../../../src/zk/api/rateLimiter';
 import { unpackDataFolder } from '../../tools/dataFolders';
+import { longIt } from '../../tools/longIt';
 import { emptyServer } from '../emptyServer';
 import { closeAll, connected, path } from '../engineSupport';
 import { zkw, zkwInProcess } from '../zkwProcess';
@@ -109,7 +110,7 @@ describe('the application check', () => {
     expect(await run('/search/collections/closed')).toEqual([]);
   });
 
-  test('runs on a past state, with ages as of that time', async () => {
+  longIt('runs on a past state, with ages as of that time', async () => {
     const folder = unpackDataFolder('incidents/curator');
     try {
       const early = await zkw(['check', '--data', folder, '--at', '2026-12-25T21:20:00.981Z']);

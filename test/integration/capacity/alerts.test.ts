@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { listAlerts } from '../../../src/domain/capacity/config/targets/alerts';
 import type { Report } from '../../../src/domain/findings/finding';
@@ -9,7 +9,7 @@ import { assessLimits } from '../../../src/domain/health/limits/assessLimits';
 import { checkLimits } from '../../../src/domain/health/limits/limitRule';
 import { checkPlan } from '../../../src/domain/health/rules/planRules';
 import { checkServers } from '../../../src/domain/health/rules/serverRules';
-import { checkScrapeConfig, ensureConfigPrograms, testRules } from '../../tools/configPrograms.mjs';
+import { checkScrapeConfig, testRules } from '../../tools/configPrograms.mjs';
 import { findFile, generateFiles } from '../../unit/domain/capacity/config/configSupport';
 import { factsOf, inputOf } from '../../unit/domain/capacity/plan/planSupport';
 import { CASES, onFirst } from './alertCases';
@@ -92,8 +92,6 @@ async function runPromtool(id: string, tests: readonly object[], text = RULES): 
   );
   expect(await testRules(join(folder, 'tests.yml'))).toContain('SUCCESS');
 }
-
-beforeAll(() => ensureConfigPrograms(), 300_000);
 
 describe('an alert fires at the same load as its Health rule', () => {
   it.each(CASES)('%s %s', async (id, servers, max, sceneAt) => {

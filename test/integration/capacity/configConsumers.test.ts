@@ -1,7 +1,7 @@
 import { chmod, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { poolConfig } from '../../../src/domain/capacity/config/targets/pool';
 import { systemd } from '../../../src/domain/capacity/config/targets/systemd';
 import { planFacts } from '../../../src/domain/capacity/report/plan';
@@ -12,7 +12,6 @@ import {
   checkRules,
   checkTwemproxy,
   checkUnit,
-  ensureConfigPrograms,
 } from '../../tools/configPrograms.mjs';
 import {
   findFile,
@@ -23,8 +22,6 @@ import { sample, SAMPLES } from '../../unit/domain/capacity/plan/planSupport';
 
 /** Plan text that would break out of a string, comment, template or line unless escaped. */
 const HOSTILE = '"; rm -rf / #\n{{ $value }} ${HOME} %n \'\\ <!-- --> <<< \u2028x: y';
-
-beforeAll(() => ensureConfigPrograms(), 300_000);
 
 describe('generated files with the real programs that read them', () => {
   it.each(SAMPLES)('promtool accepts the alert rules for the %s plan', async (name) => {

@@ -10,12 +10,12 @@ import { ALIVE, READY } from '../../../src/domain/capacity/config/targets/kubern
 import type { LocalPorts } from '../../../src/domain/capacity/config/targets/local';
 import type { PlanFacts } from '../../../src/domain/capacity/report/plan';
 import { isLong } from '../../tools/long';
+import { longIt } from '../../tools/longIt';
 import { classArchive } from '../../tools/zookeeper/classArchive.mjs';
-import { LOG4J_PROPERTIES } from '../../tools/zookeeper/config.mjs';
 import { fourLetterWord } from '../../tools/zookeeper/fourLetterWord.mjs';
 import { ensureZooKeeper } from '../../tools/zookeeper/install.mjs';
 import { freePorts } from '../../tools/zookeeper/ports.mjs';
-import { QUICK_JVM } from '../../tools/zookeeper/prepare.mjs';
+import { QUICK_JVM, SERVER_LOGGING } from '../../tools/zookeeper/prepare.mjs';
 import { ZkEnsemble } from '../../tools/zookeeper/zkEnsemble.mjs';
 import { ZkServer } from '../../tools/zookeeper/zkServer.mjs';
 import {
@@ -76,7 +76,7 @@ describe('an ensemble started from generated files', () => {
   }
 
   /** Creates a server that runs from a folder containing `zoo.cfg`. */
-  async function server(
+  function server(
     folder: string,
     id: number,
     ports: LocalPorts,
@@ -84,10 +84,9 @@ describe('an ensemble started from generated files', () => {
     securePort = 0,
   ) {
     const java = [install.javaPath, ...QUICK_JVM, archive, ...options];
-    await writeFile(join(folder, 'log4j.properties'), LOG4J_PROPERTIES);
     const command = [
       ...['/bin/sh', '-c', 'cd "$0" && exec "$@"', folder, ...java],
-      ...['-Dlog4j.configuration=file:log4j.properties', '-cp'],
+      ...[...SERVER_LOGGING, '-cp'],
       ...[install.classPathJars.join(delimiter), MAIN, 'zoo.cfg'],
     ];
     const plan = {
@@ -132,134 +131,142 @@ describe('an ensemble started from generated files', () => {
     await Promise.all(servers.map(expectWritten));
   }
 
-  it('admits only clients and servers with the right certificate when installed according to PLAN.md', async () => {
-    root = await mkdtemp(join(tmpdir(), 'zkw-ensemble-'));
-    const ports = await portsFor(3);
-    const securePorts = await freePorts(3);
-    const targets = new Set<ConfigTarget>(['zoo', 'dynamic', 'myid', 'java']);
-    const hosts = ports.map(() => '127.0.0.1');
-    const files = generateFiles(sampleFacts('queue', { tls: true }), { targets, hosts });
-    const [certificates = '', check = ''] = [
-      ...findFile(files, 'PLAN.md').text.matchAll(/```sh\n([^]*?)```/g),
-    ].map(([, commands = '']) => commands);
-    const shell = (commands: string) => run('bash', ['-euc', commands], { cwd: root });
-    await shell(certificates);
-    const lines = ports.map(
-      ({ client, quorum, election }, at) =>
-        // The test needs a plaintext port to check whether the servers are ready.
-        `server.${at + 1}=127.0.0.1:${quorum}:${election};127.0.0.1:${client}\n`,
-    );
-    /** Rewrites a file's folders and ports for one local server. */
-    const localized = (text: string, at: number): string =>
-      text
-        .replace(/^server\..*\n/gm, (line) => (line.startsWith('server.1=') ? lines.join('') : ''))
-        .replaceAll('/etc/zookeeper/tls', root)
-        .replace(/\/(?:var\/lib\/zookeeper|etc\/zookeeper\/conf)\//g, './')
-        .replace(/^secureClientPort=2281/m, `secureClientPort=${securePorts[at]}`)
-        .replace(/^admin\.serverAddress.*/m, `$&\nadmin.serverPort=${ports[at]?.admin}`)
-        .replace(/^serverCnxnFactory/m, 'secureClientPortAddress=127.0.0.1\n$&');
-    const servers = await Promise.all(
-      ports.map(async (serverPorts, at) => {
-        const folder = join(root, `host${at + 1}`);
-        await put(
-          folder,
-          files.map((file) => ({ ...file, text: localized(file.text, at) })),
-        );
-        await mkdir(join(folder, 'data'));
-        await cp(join(folder, `myid/server.${at + 1}/myid`), join(folder, 'data/myid'));
-        return server(folder, at + 1, serverPorts, await javaOptions(folder), securePorts[at]);
-      }),
-    );
-    // Two of three are a quorum.
-    const running = await start(servers.slice(0, 2));
-    const leader = await running.leader();
-    const conf = await fourLetterWord('127.0.0.1', leader.port, 'conf');
-    expect(conf).toMatch(/^tickTime=2000$/m);
-    expect(conf).toMatch(/^initLimit=10$/m);
-    expect(conf).toMatch(/^maxClientCnxns=60$/m);
-    await expect
-      .poll(() => fourLetterWord('127.0.0.1', leader.port, 'mntr'))
-      .toMatch(/^zk_synced_followers\t1$/m);
-    await expectToServe(running);
-    const { stdout } = await shell(
-      check
-        .replace(hosts.join(' '), securePorts.slice(0, 2).join(' '))
-        .replace('$host:2281', '127.0.0.1:$host'),
-    );
-    const modes = ['follower', 'leader'].map((mode) => `Mode: ${mode}`);
-    expect(stdout.trim().split('\n').sort()).toEqual(modes);
-    const [address, caFile] = [`127.0.0.1:${securePorts[0]}`, join(root, 'ca.pem')];
-    const tls = { caFile, certFile: join(root, 'client.pem') };
-    const { client } = await connected(address, { tls });
-    expect(await client.whoAmI()).toContainEqual({ scheme: 'x509', user: 'CN=client' });
-    const stranger = newClient(address, { tls: { caFile }, connectTimeoutMs: 2_000 });
-    expect(await errorOf(stranger.client.connect())).toMatchObject({ code: 'ConnectionLoss' });
-    await closeAll();
-
-    // The third server is listed and has the right address, so only its certificate can keep it out.
-    const [third] = servers.slice(2);
-    if (third === undefined) throw new Error('no third server');
-    ensemble = new ZkEnsemble(servers);
-    const cfg = join(root, 'host3/zoo.cfg');
-    const own = await readFile(cfg, 'utf8');
-    // It even gets a certificate with the servers' names, from the clients' CA.
-    await writeFile(cfg, own.replace('/quorum.pem', '/server.pem'));
-    await third.start('listening');
-    // The third server rarely gets the TLS alert before the connection closes, so ask its peers.
-    // They log the protocol of a failed handshake as NONE.
-    const hasRefused = async (id: number): Promise<boolean> =>
-      (await readFile(join(root, `host${id}/server.log`), 'utf8')).includes(' - NONE - ');
-    const isDecided = async (): Promise<boolean> =>
-      (await third.mode()) !== undefined || ((await hasRefused(1)) && hasRefused(2));
-    await expect.poll(isDecided, { timeout: 30_000 }).toBe(true);
-    expect(await third.mode()).toBeUndefined();
-    await third.kill();
-    await writeFile(cfg, own);
-    await third.start('serving');
-    await expectWritten(third);
-  });
-
-  it('serves with an observer, and passes the Kubernetes probes with leaderServes=no', async () => {
-    root = await mkdtemp(join(tmpdir(), 'zkw-ensemble-'));
-    const facts: PlanFacts = sampleFacts('queue', { measuredReadsPerServerPerSecond: 160 });
-    const { voters, observers } = facts.computed.shape.shape;
-    expect([voters, observers]).toEqual([3, 1]);
-    const ports = await portsFor(4);
-    const none = { client: 0, quorum: 0, election: 0, admin: 0 };
-    const localPorts = (at: number): LocalPorts => ports[at] ?? none;
-    const files = generateFiles(facts, { targets: new Set<ConfigTarget>(['local']), localPorts });
-    // Users may add this setting, which silences the leader's four-letter words.
-    const silenced = (text: string): string => text.replace(/^tickTime=/m, 'leaderServes=no\n$&');
-    await put(
-      root,
-      files.map((file) => ({ ...file, text: silenced(file.text) })),
-    );
-    const all = await Promise.all(
-      ports.map((serverPorts, at) =>
-        server(join(root, `local/server.${at + 1}`), at + 1, serverPorts),
-      ),
-    );
-    const servers = all.slice(1); // two of three voters are a quorum
-    ensemble = new ZkEnsemble(servers);
-    await Promise.all(servers.map((member) => member.start('listening')));
-    const modes = () => Promise.all(servers.map((member) => member.mode()));
-    await expect
-      .poll(async () => (await modes()).map((mode) => mode ?? 'silent').sort(), { timeout: 90_000 })
-      .toEqual(['follower', 'observer', 'silent']);
-    const leader = (await modes()).indexOf(undefined);
-    const isReady = (port: number, check = READY): Promise<boolean> =>
-      // The same timeout as the Kubernetes probe.
-      run('bash', ['-c', check.replace('8080', String(port))], { timeout: 5_000 }).then(
-        () => true,
-        () => false,
+  longIt(
+    'admits only clients and servers with the right certificate when installed according to PLAN.md',
+    async () => {
+      root = await mkdtemp(join(tmpdir(), 'zkw-ensemble-'));
+      const ports = await portsFor(3);
+      const securePorts = await freePorts(3);
+      const targets = new Set<ConfigTarget>(['zoo', 'dynamic', 'myid', 'java']);
+      const hosts = ports.map(() => '127.0.0.1');
+      const files = generateFiles(sampleFacts('queue', { tls: true }), { targets, hosts });
+      const [certificates = '', check = ''] = [
+        ...findFile(files, 'PLAN.md').text.matchAll(/```sh\n([^]*?)```/g),
+      ].map(([, commands = '']) => commands);
+      const shell = (commands: string) => run('bash', ['-euc', commands], { cwd: root });
+      await shell(certificates);
+      const lines = ports.map(
+        ({ client, quorum, election }, at) =>
+          // The test needs a plaintext port to check whether the servers are ready.
+          `server.${at + 1}=127.0.0.1:${quorum}:${election};127.0.0.1:${client}\n`,
       );
-    for (const { adminPort } of servers) await expect.poll(() => isReady(adminPort)).toBe(true);
-    await expectToServe(new ZkEnsemble(servers.filter((_, at) => at !== leader)));
-    await servers[0]?.kill();
-    await expect.poll(() => isReady(servers[1]?.adminPort ?? 0)).toBe(false);
-    await expect.poll(() => isReady(servers[1]?.adminPort ?? 0, ALIVE)).toBe(true);
-    expect(await isReady(servers[0]?.adminPort ?? 0, ALIVE)).toBe(false);
-  });
+      /** Rewrites a file's folders and ports for one local server. */
+      const localized = (text: string, at: number): string =>
+        text
+          .replace(/^server\..*\n/gm, (line) =>
+            line.startsWith('server.1=') ? lines.join('') : '',
+          )
+          .replaceAll('/etc/zookeeper/tls', root)
+          .replace(/\/(?:var\/lib\/zookeeper|etc\/zookeeper\/conf)\//g, './')
+          .replace(/^secureClientPort=2281/m, `secureClientPort=${securePorts[at]}`)
+          .replace(/^admin\.serverAddress.*/m, `$&\nadmin.serverPort=${ports[at]?.admin}`)
+          .replace(/^serverCnxnFactory/m, 'secureClientPortAddress=127.0.0.1\n$&');
+      const servers = await Promise.all(
+        ports.map(async (serverPorts, at) => {
+          const folder = join(root, `host${at + 1}`);
+          await put(
+            folder,
+            files.map((file) => ({ ...file, text: localized(file.text, at) })),
+          );
+          await mkdir(join(folder, 'data'));
+          await cp(join(folder, `myid/server.${at + 1}/myid`), join(folder, 'data/myid'));
+          return server(folder, at + 1, serverPorts, await javaOptions(folder), securePorts[at]);
+        }),
+      );
+      // Two of three are a quorum.
+      const running = await start(servers.slice(0, 2));
+      const leader = await running.leader();
+      const conf = await fourLetterWord('127.0.0.1', leader.port, 'conf');
+      expect(conf).toMatch(/^tickTime=2000$/m);
+      expect(conf).toMatch(/^initLimit=10$/m);
+      expect(conf).toMatch(/^maxClientCnxns=60$/m);
+      await expect
+        .poll(() => fourLetterWord('127.0.0.1', leader.port, 'mntr'))
+        .toMatch(/^zk_synced_followers\t1$/m);
+      await expectToServe(running);
+      const { stdout } = await shell(
+        check
+          .replace(hosts.join(' '), securePorts.slice(0, 2).join(' '))
+          .replace('$host:2281', '127.0.0.1:$host'),
+      );
+      const modes = ['follower', 'leader'].map((mode) => `Mode: ${mode}`);
+      expect(stdout.trim().split('\n').sort()).toEqual(modes);
+      const [address, caFile] = [`127.0.0.1:${securePorts[0]}`, join(root, 'ca.pem')];
+      const tls = { caFile, certFile: join(root, 'client.pem') };
+      const { client } = await connected(address, { tls });
+      expect(await client.whoAmI()).toContainEqual({ scheme: 'x509', user: 'CN=client' });
+      const stranger = newClient(address, { tls: { caFile }, connectTimeoutMs: 2_000 });
+      expect(await errorOf(stranger.client.connect())).toMatchObject({ code: 'ConnectionLoss' });
+      await closeAll();
+
+      // The third server is listed and has the right address, so only its certificate can keep it out.
+      const [third] = servers.slice(2);
+      if (third === undefined) throw new Error('no third server');
+      ensemble = new ZkEnsemble(servers);
+      const cfg = join(root, 'host3/zoo.cfg');
+      const own = await readFile(cfg, 'utf8');
+      // It even gets a certificate with the servers' names, from the clients' CA.
+      await writeFile(cfg, own.replace('/quorum.pem', '/server.pem'));
+      await third.start('listening');
+      // The third server rarely gets the TLS alert before the connection closes, so ask its peers.
+      // They log the protocol of a failed handshake as NONE.
+      const hasRefused = async (id: number): Promise<boolean> =>
+        (await readFile(join(root, `host${id}/server.log`), 'utf8')).includes(' - NONE - ');
+      const isDecided = async (): Promise<boolean> =>
+        (await third.mode()) !== undefined || ((await hasRefused(1)) && hasRefused(2));
+      await expect.poll(isDecided, { timeout: 30_000 }).toBe(true);
+      expect(await third.mode()).toBeUndefined();
+      await third.kill();
+      await writeFile(cfg, own);
+      await third.start('serving');
+      await expectWritten(third);
+    },
+  );
+
+  longIt(
+    'serves with an observer, and passes the Kubernetes probes with leaderServes=no',
+    async () => {
+      root = await mkdtemp(join(tmpdir(), 'zkw-ensemble-'));
+      const facts: PlanFacts = sampleFacts('queue', { measuredReadsPerServerPerSecond: 160 });
+      const { voters, observers } = facts.computed.shape.shape;
+      expect([voters, observers]).toEqual([3, 1]);
+      const ports = await portsFor(4);
+      const none = { client: 0, quorum: 0, election: 0, admin: 0 };
+      const localPorts = (at: number): LocalPorts => ports[at] ?? none;
+      const files = generateFiles(facts, { targets: new Set<ConfigTarget>(['local']), localPorts });
+      // Users may add this setting, which silences the leader's four-letter words.
+      const silenced = (text: string): string => text.replace(/^tickTime=/m, 'leaderServes=no\n$&');
+      await put(
+        root,
+        files.map((file) => ({ ...file, text: silenced(file.text) })),
+      );
+      const all = ports.map((serverPorts, at) =>
+        server(join(root, `local/server.${at + 1}`), at + 1, serverPorts),
+      );
+      const servers = all.slice(1); // two of three voters are a quorum
+      ensemble = new ZkEnsemble(servers);
+      await Promise.all(servers.map((member) => member.start('listening')));
+      const modes = () => Promise.all(servers.map((member) => member.mode()));
+      await expect
+        .poll(async () => (await modes()).map((mode) => mode ?? 'silent').sort(), {
+          timeout: 90_000,
+        })
+        .toEqual(['follower', 'observer', 'silent']);
+      const leader = (await modes()).indexOf(undefined);
+      const isReady = (port: number, check = READY): Promise<boolean> =>
+        // The same timeout as the Kubernetes probe.
+        run('bash', ['-c', check.replace('8080', String(port))], { timeout: 5_000 }).then(
+          () => true,
+          () => false,
+        );
+      for (const { adminPort } of servers) await expect.poll(() => isReady(adminPort)).toBe(true);
+      await expectToServe(new ZkEnsemble(servers.filter((_, at) => at !== leader)));
+      await servers[0]?.kill();
+      await expect.poll(() => isReady(servers[1]?.adminPort ?? 0)).toBe(false);
+      await expect.poll(() => isReady(servers[1]?.adminPort ?? 0, ALIVE)).toBe(true);
+      expect(await isReady(servers[0]?.adminPort ?? 0, ALIVE)).toBe(false);
+    },
+  );
 
   long(
     'adds a server by the runbook, restarting the leader last, and ends up in sync',
@@ -271,10 +278,8 @@ describe('an ensemble started from generated files', () => {
       const localPorts = (at: number): LocalPorts => ports[at] ?? none;
       const files = generateFiles(facts, { targets: new Set<ConfigTarget>(['local']), localPorts });
       await put(root, files);
-      const servers = await Promise.all(
-        ports.map((serverPorts, at) =>
-          server(join(root, `local/server.${at + 1}`), at + 1, serverPorts),
-        ),
+      const servers = ports.map((serverPorts, at) =>
+        server(join(root, `local/server.${at + 1}`), at + 1, serverPorts),
       );
       /** Rewrites a server's list to contain only servers 1 through `last`. */
       const useList = async (id: number, last: number): Promise<void> => {
@@ -327,7 +332,7 @@ describe('an ensemble started from generated files', () => {
     const [ports] = await portsFor(1);
     if (ports === undefined) throw new Error('no ports');
     await writeFile(join(left, 'zoo.cfg'), ownKeys(ports));
-    const seed = await server(left, 1, ports);
+    const seed = server(left, 1, ports);
     await seed.start('serving');
     await write(seed);
     data = await dataOf(seed);
@@ -340,7 +345,7 @@ describe('an ensemble started from generated files', () => {
     const folder = join(root, 'host1');
     await cp(join(left, 'data'), join(folder, 'data'), { recursive: true });
     await writeFile(join(folder, 'data/myid'), '1\n');
-    const seeded = await server(folder, 1, ports);
+    const seeded = server(folder, 1, ports);
     ensemble = new ZkEnsemble([seeded]);
     return { folder, seeded };
   }
@@ -372,7 +377,7 @@ describe('an ensemble started from generated files', () => {
     await writeFile(join(empty, 'data/myid'), '2\n');
     await useFiles(folder, first);
     await useFiles(empty, second);
-    const pair = await start([seeded, await server(empty, 2, second)]);
+    const pair = await start([seeded, server(empty, 2, second)]);
     await pair.leader();
     for (const member of pair.servers) {
       const { zxid, znodes } = await dataOf(member);

@@ -12,10 +12,8 @@ import { systemd } from '../../../src/domain/capacity/config/targets/systemd';
 import { isKeptSetting } from '../../../src/domain/capacity/inputs/ensembleFields';
 import type { PlanFacts } from '../../../src/domain/capacity/report/plan';
 import { isProblems } from '../../../src/domain/common/problem';
-import { checkUnit, ensureConfigPrograms } from '../../tools/configPrograms.mjs';
-import { ensureDebianPackages } from '../../tools/debian.mjs';
+import { checkUnit } from '../../tools/configPrograms.mjs';
 import { effort } from '../../tools/long';
-import { ensureZooKeeper } from '../../tools/zookeeper/install.mjs';
 import { anyCharacter } from '../../unit/anyCharacter';
 import {
   findFile,
@@ -73,9 +71,7 @@ const parseYaml = (text: string): unknown[] =>
 let root = '';
 beforeAll(async () => {
   root = await mkdtemp(join(tmpdir(), 'zkw-escaping-'));
-  await ensureConfigPrograms();
-  await ensureDebianPackages(['default-jdk-headless'], 'reading zoo.cfg with Java');
-}, 300_000);
+});
 afterAll(() => rm(root, { recursive: true }));
 
 /** Prints the hex digits of each file's `dataDir`, and its number of keys, as ZooKeeper reads them. */
@@ -128,8 +124,7 @@ describe('hostile text from a plan or a server', () => {
       await writeFile(paths[at] ?? '', findFile(files, 'zoo.cfg').text);
     }
     await writeFile(join(root, 'Read.java'), READ_PROPERTIES);
-    const { javaPath } = await ensureZooKeeper();
-    const { stdout } = await run(javaPath, [
+    const { stdout } = await run('java', [
       '-XX:TieredStopAtLevel=1',
       join(root, 'Read.java'),
       ...paths,

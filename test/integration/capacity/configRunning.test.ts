@@ -6,6 +6,7 @@ import { silentLogger } from '../../../src/base/logger';
 import { surveyEnsemble } from '../../../src/services/health/check/surveyEnsemble';
 import { EnsembleSampler } from '../../../src/services/health/monitor/sampler';
 import { RateLimiter } from '../../../src/zk/api/rateLimiter';
+import { longIt } from '../../tools/longIt';
 import { fourLetterWord } from '../../tools/zookeeper/fourLetterWord.mjs';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import type { ZkEnsemble } from '../../tools/zookeeper/zkEnsemble.mjs';
@@ -34,87 +35,91 @@ describe('a running ensemble with a static server list and no connection limit',
   const openSessions = (connectString: string, count: number) =>
     Promise.all(Array.from({ length: count }, () => connected(connectString)));
 
-  it('yields a plan that passes its check, and files whose servers survive losing a follower', async () => {
-    const { connectString, servers } = ensemble;
-    const before = (
-      await Promise.all(servers.map((server) => openSessions(server.connectString, SESSIONS / 3)))
-    ).flat();
-    const { client } = await connected(connectString);
-    const sampler = new EnsembleSampler({
-      connectionId: 'live',
-      client,
-      logger: silentLogger,
-      route: { connectString },
-      adminPort: () => 0,
-      intervalMs: () => 60_000,
-    });
-    const plan = await surveyEnsemble({
-      name: 'live',
-      client,
-      sampler,
-      chroot: '',
-      rateLimiter: new RateLimiter({ perSecond: undefined }),
-      readHistory: () => Promise.resolve(undefined),
-      signal: new AbortController().signal,
-    }).finally(() => sampler.dispose());
-    expect(JSON.parse(plan)).toMatchObject({ ensemble: { voters: 3, maxClientCnxns: 0 } });
-    const file = join(folder, 'live.zkplan.json');
-    await writeFile(file, plan);
-    const { stdout } = await zkwInProcess([
-      'check',
-      connectString,
-      '--plan',
-      file,
-      '--for',
-      '3s',
-      '--json',
-    ]);
-    const { findings } = JSON.parse(stdout) as { findings: { rule: string }[] };
-    expect(
-      findings.filter(({ rule }) => /^(plan-exceeded|ensemble-too-small)$/.test(rule)),
-    ).toEqual([]);
-    expect(await zkwInProcess(['plan', file, '--check'])).toMatchObject({ code: 0 });
-    const written = await zkwInProcess(['plan', file, '--write', folder]);
-    expect(written).toMatchObject({
-      code: 0,
-      stderr: expect.stringContaining('Set dataDir') as string,
-    });
-    await Promise.all(before.map((session) => session.client.close()));
+  longIt(
+    'yields a plan that passes its check, and files whose servers survive losing a follower',
+    async () => {
+      const { connectString, servers } = ensemble;
+      const before = (
+        await Promise.all(servers.map((server) => openSessions(server.connectString, SESSIONS / 3)))
+      ).flat();
+      const { client } = await connected(connectString);
+      const sampler = new EnsembleSampler({
+        connectionId: 'live',
+        client,
+        logger: silentLogger,
+        route: { connectString },
+        adminPort: () => 0,
+        intervalMs: () => 60_000,
+      });
+      const plan = await surveyEnsemble({
+        name: 'live',
+        client,
+        sampler,
+        chroot: '',
+        rateLimiter: new RateLimiter({ perSecond: undefined }),
+        readHistory: () => Promise.resolve(undefined),
+        signal: new AbortController().signal,
+      }).finally(() => sampler.dispose());
+      expect(JSON.parse(plan)).toMatchObject({ ensemble: { voters: 3, maxClientCnxns: 0 } });
+      const file = join(folder, 'live.zkplan.json');
+      await writeFile(file, plan);
+      const { stdout } = await zkwInProcess([
+        'check',
+        connectString,
+        '--plan',
+        file,
+        '--for',
+        '3s',
+        '--json',
+      ]);
+      const { findings } = JSON.parse(stdout) as { findings: { rule: string }[] };
+      expect(
+        findings.filter(({ rule }) => /^(plan-exceeded|ensemble-too-small)$/.test(rule)),
+      ).toEqual([]);
+      expect(await zkwInProcess(['plan', file, '--check'])).toMatchObject({ code: 0 });
+      const written = await zkwInProcess(['plan', file, '--write', folder]);
+      expect(written).toMatchObject({
+        code: 0,
+        stderr: expect.stringContaining('Set dataDir') as string,
+      });
+      await Promise.all(before.map((session) => session.client.close()));
 
-    // These servers share a machine, so each needs its own folders and no AdminServer port.
-    const zooCfg = await readFile(join(folder, 'zoo.cfg'), 'utf8');
-    const configs = servers.map(({ dataDir }) => ({
-      dataDir,
-      at: join(dirname(dataDir), 'zoo.cfg'),
-    }));
-    const originals = await Promise.all(configs.map(({ at }) => readFile(at, 'utf8')));
-    onTestFinished(async () => {
-      await Promise.all(configs.map(({ at }, i) => writeFile(at, originals[i] ?? '')));
-    });
-    await Promise.all(servers.map((server) => server.kill()));
-    for (const { dataDir, at } of configs) {
-      await writeFile(
-        at,
-        `${zooCfg}\ndataDir=${dataDir}\ndataLogDir=${dataDir}\nadmin.enableServer=false\n`,
+      // These servers share a machine, so each needs its own folders and no AdminServer port.
+      const zooCfg = await readFile(join(folder, 'zoo.cfg'), 'utf8');
+      const configs = servers.map(({ dataDir }) => ({
+        dataDir,
+        at: join(dirname(dataDir), 'zoo.cfg'),
+      }));
+      const originals = await Promise.all(configs.map(({ at }) => readFile(at, 'utf8')));
+      onTestFinished(async () => {
+        await Promise.all(configs.map(({ at }, i) => writeFile(at, originals[i] ?? '')));
+      });
+      await Promise.all(servers.map((server) => server.kill()));
+      for (const { dataDir, at } of configs) {
+        await writeFile(
+          at,
+          `${zooCfg}\ndataDir=${dataDir}\ndataLogDir=${dataDir}\nadmin.enableServer=false\n`,
+        );
+      }
+      await Promise.all(servers.map((server) => server.start('serving')));
+      const leader = await ensemble.leader();
+      const sessions = await openSessions(connectString, 2 * SESSIONS);
+      await Promise.all(
+        sessions.map((session, i) =>
+          session.client.create(path(`/alive-${i}`), bytes(''), { mode: 'ephemeral' }),
+        ),
       );
-    }
-    await Promise.all(servers.map((server) => server.start('serving')));
-    const leader = await ensemble.leader();
-    const sessions = await openSessions(connectString, 2 * SESSIONS);
-    await Promise.all(
-      sessions.map((session, i) =>
-        session.client.create(path(`/alive-${i}`), bytes(''), { mode: 'ephemeral' }),
-      ),
-    );
-    await servers.find((server) => server !== leader)?.kill();
-    const countAlive = async (): Promise<number> => {
-      const stats = sessions.map((session, i) =>
-        session.client.exists(path(`/alive-${i}`)).catch(() => undefined),
-      );
-      return (await Promise.all(stats)).filter(Boolean).length;
-    };
-    await expect.poll(countAlive, { timeout: 30_000 }).toBe(2 * SESSIONS);
-  }, 180_000);
+      await servers.find((server) => server !== leader)?.kill();
+      const countAlive = async (): Promise<number> => {
+        const stats = sessions.map((session, i) =>
+          session.client.exists(path(`/alive-${i}`)).catch(() => undefined),
+        );
+        return (await Promise.all(stats)).filter(Boolean).length;
+      };
+      await expect.poll(countAlive, { timeout: 30_000 }).toBe(2 * SESSIONS);
+    },
+    180_000,
+  );
 
   it('starts and serves the same clients after a plan is written into its files', async () => {
     const { client: writer } = await connected(ensemble.connectString);

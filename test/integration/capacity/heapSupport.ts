@@ -4,12 +4,8 @@ import type { ZnodeGroup } from '../../../src/domain/capacity/load/zooKeeperLoad
 import type { ZPath } from '../../../src/domain/znodes/path';
 import type { ZkClient } from '../../../src/zk/api/client';
 import type { ClientOptions } from '../../../src/zk/api/clientOptions';
-import { ensureDebianPackages } from '../../tools/debian.mjs';
 import type { ZkServer } from '../../tools/zookeeper/zkServer.mjs';
 import { connected, path } from '../engineSupport';
-
-export const installJcmd = (): Promise<unknown> =>
-  ensureDebianPackages(['default-jdk-headless'], 'the heap measurements');
 
 /** Runs a full collection, and returns the bytes of all objects that survive it. */
 export async function measureLiveHeap({ pid }: ZkServer): Promise<number> {

@@ -1,4 +1,4 @@
-import { afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterEach, expect, onTestFinished, test } from 'vitest';
 import { COMMIT_LOG_COUNT, liveHeap, multiHeap } from '../../../src/domain/capacity/ensemble/heap';
 import {
   NO_LOAD,
@@ -12,7 +12,6 @@ import type { ZkServer } from '../../tools/zookeeper/zkServer.mjs';
 import { closeAll, path } from '../engineSupport';
 import {
   fill,
-  installJcmd,
   measureLiveHeap,
   openClients,
   parentOf,
@@ -34,7 +33,6 @@ const OPTIONS = {
 };
 const SMALL: ZnodeGroup = { count: 50_000, pathBytes: 40, nameBytes: 12, dataBytes: 0 };
 
-beforeAll(installJcmd);
 afterEach(closeAll);
 
 const model = (load: Partial<ZooKeeperLoad>, queuedWrites = 0): number =>

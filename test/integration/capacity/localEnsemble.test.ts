@@ -1,6 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import { access, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
@@ -22,8 +21,8 @@ import {
   startLocal,
 } from '../../../src/ui/capacity/plan/local/startLocal';
 import { type Answer, ScriptedUser } from '../../fakes/scriptedUser';
+import { longIt } from '../../tools/longIt';
 import { classArchive } from '../../tools/zookeeper/classArchive.mjs';
-import { LOG4J_PROPERTIES } from '../../tools/zookeeper/config.mjs';
 import { ensureZooKeeper } from '../../tools/zookeeper/install.mjs';
 import { freePorts } from '../../tools/zookeeper/ports.mjs';
 import { QUICK_JVM } from '../../tools/zookeeper/prepare.mjs';
@@ -144,7 +143,7 @@ describe('a local ensemble', () => {
     return statuses.map((status) => status?.mode);
   }
 
-  it('keeps its data when it grows from one running server to three', async () => {
+  longIt('keeps its data when it grows from one running server to three', async () => {
     await write(1);
     const standalone = await start(1);
     const { client } = await connected(standalone);
@@ -167,7 +166,7 @@ describe('a local ensemble', () => {
     }
   });
 
-  it.runIf(existsSync(DEBIAN_JAR))('logs to its terminal with Debian’s jars', async () => {
+  longIt('logs to its terminal with Debian’s jars', async () => {
     await write(1);
     const found = await findInstallations(process.env);
     const command = found.find(({ name }) => name === DEBIAN_JAR)?.command('zoo.cfg');
@@ -183,9 +182,15 @@ describe('a local ensemble', () => {
 
   it("doesn't put the server's folder on the classpath", async () => {
     await write(1);
-    const log = LOG4J_PROPERTIES.replace('ConsoleAppender', 'FileAppender');
-    const file = 'log4j.appender.CONSOLE.File=found\n';
-    await writeFile(join(folderOf(1), 'log4j.properties'), log + file);
+    const settings = [
+      'rootLogger=INFO, F',
+      'appender.F=org.apache.log4j.FileAppender',
+      'appender.F.File=found',
+    ];
+    await writeFile(
+      join(folderOf(1), 'log4j.properties'),
+      settings.map((it) => `log4j.${it}\n`).join(''),
+    );
     await start(1);
     await expect(access(join(folderOf(1), 'found'))).rejects.toThrow('ENOENT');
   });

@@ -11,6 +11,7 @@ import type { PlanFacts } from '../../../src/domain/capacity/report/plan';
 import type { ZkClient } from '../../../src/zk/api/client';
 import { ensureZooKeeper } from '../../tools/zookeeper/install.mjs';
 import { freePorts } from '../../tools/zookeeper/ports.mjs';
+import { QUIET_LOGBACK } from '../../tools/zookeeper/prepare.mjs';
 import { ZkEnsemble } from '../../tools/zookeeper/zkEnsemble.mjs';
 import { ZkServer } from '../../tools/zookeeper/zkServer.mjs';
 import { findFile, generateFiles } from '../../unit/domain/capacity/config/configSupport';
@@ -62,9 +63,17 @@ export async function startPlan(
       const lines = [cfg, `admin.serverPort=${adminPort}`, ...listeners, ...members];
       await writeFile(join(directory, 'zoo.cfg'), lines.join('\n'));
       const script =
-        'cd "$0" && . ./java.env && exec "$1" -Xmx${ZK_SERVER_HEAP}m $SERVER_JVMFLAGS -cp "$2" ' +
+        'cd "$0" && . ./java.env && exec "$1" -Xmx${ZK_SERVER_HEAP}m $SERVER_JVMFLAGS -cp "$2" "$3" ' +
         'org.apache.zookeeper.server.quorum.QuorumPeerMain zoo.cfg';
-      const command = ['/bin/sh', '-c', script, directory, javaPath, classPathJars.join(delimiter)];
+      const command = [
+        '/bin/sh',
+        '-c',
+        script,
+        directory,
+        javaPath,
+        classPathJars.join(delimiter),
+        QUIET_LOGBACK,
+      ];
       const logFile = join(directory, 'server.log');
       return new ZkServer(
         { id: at + 1, directory, dataDir, port, adminPort, quorumPort, electionPort },

@@ -1,4 +1,4 @@
-import { afterEach, beforeAll, expect, test } from 'vitest';
+import { afterEach, expect, test } from 'vitest';
 import { memoryFor } from '../../../src/domain/capacity/ensemble/heap';
 import { readPlan } from '../../../src/domain/capacity/plan/document';
 import { planFacts, type PlanFacts } from '../../../src/domain/capacity/report/plan';
@@ -9,7 +9,7 @@ import { ZkError } from '../../../src/zk/api/errors';
 import { seededRandom } from '../../simulation/random';
 import { seedFrom } from '../../tools/long';
 import { closeAll } from '../engineSupport';
-import { fill, installJcmd, measureLiveHeap, rewrite } from './heapSupport';
+import { fill, measureLiveHeap, rewrite } from './heapSupport';
 import { applyLoad, peakMemory, startPlan } from './planServers';
 
 const SEED = seedFrom('ZKW_PLAN_SEED');
@@ -102,7 +102,6 @@ const casesOf = (kinds: readonly Kind[], round: number) =>
     version: (round + at) % 2 === 0 ? '3.8' : '3.9',
   }));
 
-beforeAll(installJcmd);
 afterEach(closeAll);
 
 test.for([0, 1].flatMap((round) => casesOf(Object.keys(KINDS) as Kind[], round)))(

@@ -3,6 +3,7 @@ import { checkTree, type TreeCheckOptions } from '../../../src/services/health/c
 import { runCheck } from '../../../src/services/health/check/runCheck';
 import type { ZkClient } from '../../../src/zk/api/client';
 import { RateLimiter } from '../../../src/zk/api/rateLimiter';
+import { longIt } from '../../tools/longIt';
 import { emptyServer } from '../emptyServer';
 import { closeAll, connected, path } from '../engineSupport';
 
@@ -58,7 +59,7 @@ describe('the tree check', () => {
     );
   });
 
-  test('stops at its deadline, or when canceled, while the server is frozen', async () => {
+  longIt('stops at its deadline, or when canceled, while the server is frozen', async () => {
     server.freeze();
     try {
       const result = await checkTree(optionsFor({ budget: { maxMs: 100 } }));

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { ReportJson } from '../../../src/domain/findings/reportText';
 import { isLong } from '../../tools/long';
+import { longIt } from '../../tools/longIt';
 import { freePorts } from '../../tools/zookeeper/ports.mjs';
 import { startEnsemble, startStandalone } from '../../tools/zookeeper/server.mjs';
 import { startTestSandbox } from '../sandbox/sandboxSupport';
@@ -142,24 +143,27 @@ describe('the claims, with only srvr allowed', () => {
     );
 });
 
-it('ignores the old list that the leader has in its znode after an offline resize', async () => {
-  const resized = await startEnsemble(3);
-  onTestFinished(() => resized.stop());
-  const kept = resized.servers.slice(0, 2);
-  const ports = await freePorts(4);
-  const members = kept.map(
-    ({ id, connectString }) =>
-      `server.${id}=127.0.0.1:${ports[2 * id - 2]}:${ports[2 * id - 1]};${connectString}`,
-  );
-  await Promise.all(resized.servers.map((server) => server.kill()));
-  for (const server of kept) await rewriteConfig(server, members);
-  await Promise.all(kept.map((server) => server.start('serving')));
-  const { connectString: leader } = await resized.leader();
-  const znode = await zkwInProcess(['get', leader, '/zookeeper/config']);
-  expect(znode.stdout).toContain('server.3=');
-  const twoVoters = { code: 1, alarms: ['One failure can stop the ensemble'], open: [] };
-  expect(await check(...kept.map(({ connectString }) => connectString))).toEqual(twoVoters);
-  expect(await check(leader)).toEqual(twoVoters);
-  const preview = await zkwInProcess(['restart', leader, '--json']);
-  expect(JSON.parse(preview.stdout)).toMatchObject({ verdict: 'consent' });
-});
+longIt(
+  'ignores the old list that the leader has in its znode after an offline resize',
+  async () => {
+    const resized = await startEnsemble(3);
+    onTestFinished(() => resized.stop());
+    const kept = resized.servers.slice(0, 2);
+    const ports = await freePorts(4);
+    const members = kept.map(
+      ({ id, connectString }) =>
+        `server.${id}=127.0.0.1:${ports[2 * id - 2]}:${ports[2 * id - 1]};${connectString}`,
+    );
+    await Promise.all(resized.servers.map((server) => server.kill()));
+    for (const server of kept) await rewriteConfig(server, members);
+    await Promise.all(kept.map((server) => server.start('serving')));
+    const { connectString: leader } = await resized.leader();
+    const znode = await zkwInProcess(['get', leader, '/zookeeper/config']);
+    expect(znode.stdout).toContain('server.3=');
+    const twoVoters = { code: 1, alarms: ['One failure can stop the ensemble'], open: [] };
+    expect(await check(...kept.map(({ connectString }) => connectString))).toEqual(twoVoters);
+    expect(await check(leader)).toEqual(twoVoters);
+    const preview = await zkwInProcess(['restart', leader, '--json']);
+    expect(JSON.parse(preview.stdout)).toMatchObject({ verdict: 'consent' });
+  },
+);

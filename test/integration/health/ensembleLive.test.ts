@@ -17,6 +17,7 @@ import type { ZkClient } from '../../../src/zk/api/client';
 import { createNodeClient } from '../../../src/zk/engine/nodeClient';
 import { Sessions, type Session } from '../../../src/zk/sessions';
 import { type Kazoo, startKazoo } from '../../tools/kazoo.mjs';
+import { longIt } from '../../tools/longIt';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import {
   bytes,
@@ -131,57 +132,60 @@ describe('a client', () => {
     expect(lineOf((await client.getConfig()).data)).toBe(line);
   });
 
-  test('reads from a read-only server, then switches to a writable server when the quorum returns', async () => {
-    const [survivor, ...others] = ensemble.servers;
-    if (!survivor) throw new Error('no server');
-    const { client: writer } = await connected(survivor.connectString);
-    await writer.create(path('/read-only'), bytes('x'));
-    await writer.close();
-    await Promise.all(others.map((server) => server.kill()));
-    await until('read-only', async () => (await survivor.mode(1_000)) === 'read-only');
+  longIt(
+    'reads from a read-only server, then switches to a writable server when the quorum returns',
+    async () => {
+      const [survivor, ...others] = ensemble.servers;
+      if (!survivor) throw new Error('no server');
+      const { client: writer } = await connected(survivor.connectString);
+      await writer.create(path('/read-only'), bytes('x'));
+      await writer.close();
+      await Promise.all(others.map((server) => server.kill()));
+      await until('read-only', async () => (await survivor.mode(1_000)) === 'read-only');
 
-    const strict = newClient(survivor.connectString, { connectTimeoutMs: 1_000 });
-    await expect(strict.client.connect()).rejects.toMatchObject({ code: 'ConnectionLoss' });
+      const strict = newClient(survivor.connectString, { connectTimeoutMs: 1_000 });
+      await expect(strict.client.connect()).rejects.toMatchObject({ code: 'ConnectionLoss' });
 
-    const { client, states } = await connected(ensemble.connectString, { allowReadOnly: true });
-    expect(client.state).toMatchObject({ readOnly: true, server: survivor.connectString });
-    const { data } = await client.getData(path('/read-only'), { watch: true });
-    expect(text(data)).toBe('x');
-    await client.sync(path('/read-only')); // exports call sync too
-    await expect(client.setData(path('/read-only'), bytes('y'), -1)).rejects.toMatchObject({
-      code: 'NotReadOnly',
-    });
-    const run = (command: string, ...args: string[]) =>
-      zkwInProcess([command, ensemble.connectString, '/read-only', ...args]);
-    expect(await run('get')).toEqual({
-      code: 0,
-      stdout: 'x',
-      stderr: expect.stringContaining('read-only mode') as string,
-    });
-    for (const command of ['ls', 'stat', 'acl', 'sizes', 'export'])
-      expect(await run(command), command).toMatchObject({ code: 0 });
-    expect(await run('set', 'y', '--json')).toMatchObject({
-      code: 1,
-      stdout: expect.stringContaining('"code":"readOnly"') as string,
-    });
-    // An outdated copy is no evidence that a write is unnecessary.
-    for (const args of [
-      ['rm', ensemble.connectString, '/nope', '--ignore-missing'],
-      ['acl', ensemble.connectString, '/read-only', 'world:anyone:cdrwa'],
-      ['set', ensemble.connectString, '/read-only', 'x'],
-    ])
-      expect((await zkwInProcess([...args, '--json'])).stdout).toContain('"code":"readOnly"');
-    expect(await run('check', '--for', '1s')).toMatchObject({ code: 1 });
-    await Promise.all(others.map((server) => server.restart()));
-    await ensemble.leader();
-    await until(
-      'connected for writing',
-      () => client.state.kind === 'connected' && !client.state.readOnly,
-    );
-    expect(client.watchCounts.oneShot).toBe(1);
-    expect((await client.setData(path('/read-only'), bytes('y'), -1)).version).toBe(1);
-    expect(states.at(-1)).toMatchObject({ kind: 'connected', readOnly: false });
-  });
+      const { client, states } = await connected(ensemble.connectString, { allowReadOnly: true });
+      expect(client.state).toMatchObject({ readOnly: true, server: survivor.connectString });
+      const { data } = await client.getData(path('/read-only'), { watch: true });
+      expect(text(data)).toBe('x');
+      await client.sync(path('/read-only')); // exports call sync too
+      await expect(client.setData(path('/read-only'), bytes('y'), -1)).rejects.toMatchObject({
+        code: 'NotReadOnly',
+      });
+      const run = (command: string, ...args: string[]) =>
+        zkwInProcess([command, ensemble.connectString, '/read-only', ...args]);
+      expect(await run('get')).toEqual({
+        code: 0,
+        stdout: 'x',
+        stderr: expect.stringContaining('read-only mode') as string,
+      });
+      for (const command of ['ls', 'stat', 'acl', 'sizes', 'export'])
+        expect(await run(command), command).toMatchObject({ code: 0 });
+      expect(await run('set', 'y', '--json')).toMatchObject({
+        code: 1,
+        stdout: expect.stringContaining('"code":"readOnly"') as string,
+      });
+      // An outdated copy is no evidence that a write is unnecessary.
+      for (const args of [
+        ['rm', ensemble.connectString, '/nope', '--ignore-missing'],
+        ['acl', ensemble.connectString, '/read-only', 'world:anyone:cdrwa'],
+        ['set', ensemble.connectString, '/read-only', 'x'],
+      ])
+        expect((await zkwInProcess([...args, '--json'])).stdout).toContain('"code":"readOnly"');
+      expect(await run('check', '--for', '1s')).toMatchObject({ code: 1 });
+      await Promise.all(others.map((server) => server.restart()));
+      await ensemble.leader();
+      await until(
+        'connected for writing',
+        () => client.state.kind === 'connected' && !client.state.readOnly,
+      );
+      expect(client.watchCounts.oneShot).toBe(1);
+      expect((await client.setData(path('/read-only'), bytes('y'), -1)).version).toBe(1);
+      expect(states.at(-1)).toMatchObject({ kind: 'connected', readOnly: false });
+    },
+  );
 });
 
 const options = () => ({ ...sampler.route, timeoutMs: 10_000, now });

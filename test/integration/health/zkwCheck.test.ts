@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ReportJson } from '../../../src/domain/findings/reportText';
 import type { LimitJson } from '../../../src/domain/health/limits/limitText';
+import { longIt } from '../../tools/longIt';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import { closeAll, connected, path } from '../engineSupport';
 import { type Outcome, zkw as zkwProcess, zkwInProcess as zkw } from '../zkwProcess';
@@ -69,7 +70,7 @@ describe('zkw check', () => {
     );
   });
 
-  it('finds a large value in the live tree, in a subtree and in past states', async () => {
+  longIt('finds a large value in the live tree, in a subtree and in past states', async () => {
     const { client } = await connected(ensemble.servers[0]?.connectString ?? '');
     await client.create(path('/small'), new Uint8Array());
     const before = await client.exists(path('/small'));

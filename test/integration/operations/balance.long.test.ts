@@ -7,7 +7,6 @@ import type { ClientReader } from '../../../src/services/operations/balance/clie
 import { prefixCloser } from '../../../src/services/operations/balance/closers';
 import { rebalance } from '../../../src/services/operations/balance/rebalance';
 import { type Crowd, startCrowd } from '../../tools/crowd/crowd';
-import { ensureDebianPackages } from '../../tools/debian.mjs';
 import { startKazoo } from '../../tools/kazoo.mjs';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import type { ZkEnsemble } from '../../tools/zookeeper/zkEnsemble.mjs';
@@ -57,7 +56,6 @@ describe.each([3, 5])(
       });
 
     beforeAll(async () => {
-      await ensureDebianPackages(['iproute2'], 'the rebalancing tests');
       ensemble = await startEnsemble(size, STEADY_SERVERS);
       const admin = await startKazoo(ensemble.connectString);
       for (const path of ['/hot', '/logs', '/report']) await admin.create(path, 'x'.repeat(200));

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { podMembership } from '../../../src/domain/capacity/config/targets/kubernetesStages';
 import { KubectlDriver } from '../../../src/services/operations/rollout/kubectlDriver';
-import { Cluster, explainNoPods } from '../../tools/kubernetes/cluster';
+import { Cluster } from '../../tools/kubernetes/cluster';
 import { saveConnections } from '../../tools/savedConnections';
 import { serverMode } from '../../tools/zookeeper/fourLetterWord.mjs';
 import { emptyServer } from '../emptyServer';
@@ -128,9 +128,6 @@ async function underLoad(title: string, clients: readonly string[], change: () =
   }
 }
 
-const reason = explainNoPods();
-if (reason !== undefined) process.stderr.write(`The tests on real pods don’t run: ${reason}.\n`);
-
 it('deletes no pod for a connection that does not go through kubectl', async () => {
   const { connectString } = await emptyServer();
   const { code, stderr } = await zkw(['restart', connectString, '--kubectl', '--apply']);
@@ -140,101 +137,97 @@ it('deletes no pod for a connection that does not go through kubectl', async () 
   ]);
 });
 
-if (reason === undefined) {
-  describe('on real pods', { timeout: 25 * MINUTE }, () => {
-    beforeAll(async () => {
-      cluster = await Cluster.start(5);
-      vi.stubEnv('KUBECONFIG', cluster.kubeconfig);
-      // Curator would switch to the members' own names, which resolve only inside the cluster.
-      vi.stubEnv('ZKW_FIXED_SERVERS', '1');
-    }, 10 * MINUTE);
-    afterAll(async () => {
-      vi.unstubAllEnvs();
-      await cluster.remove();
-    }, MINUTE);
+describe('on real pods', { timeout: 25 * MINUTE }, () => {
+  beforeAll(async () => {
+    cluster = await Cluster.start(5);
+    vi.stubEnv('KUBECONFIG', cluster.kubeconfig);
+    // Curator would switch to the members' own names, which resolve only inside the cluster.
+    vi.stubEnv('ZKW_FIXED_SERVERS', '1');
+  }, 10 * MINUTE);
+  afterAll(async () => {
+    vi.unstubAllEnvs();
+    await cluster.remove();
+  }, MINUTE);
 
-    it.each([
-      { first: 3, second: 5, isBegunByHand: false },
-      { first: 1, second: 4, isBegunByHand: false },
-      { first: 2, second: 1, isBegunByHand: true },
-    ])(
-      'grows to five voters while server $first leads, and shrinks to three while $second leads',
-      async ({ first, second, isBegunByHand }) => {
-        const pods = await install(`leaders-${first}-${second}`);
-        const resize = async (voters: number, leader: number) => {
-          await pods.elect(leader, 8 - voters);
-          await pods.setVoters(voters);
-          await underLoad(`to ${voters} voters, led by ${leader}`, pods.clients, async () => {
-            if (isBegunByHand) {
-              // A plain apply, and an eviction of the pod that joins or leaves.
-              const last = voters === 5 ? 4 : 5;
-              await pods.applyNextStage();
-              await pods.awaitServing(last);
-              await pods.kubectl('delete', pods.pod(last));
-              await pods.awaitServing(last);
-            }
-            const { code, stdout, stderr } = await pods.apply(
-              '--apply',
-              '--clients-moved',
-              '--stable-for',
-              '1s',
-            );
-            expect(code, stdout + stderr).toBe(0);
-          });
-          const names = await pods.kubectl('get', 'pods', '--output=name');
-          expect(names.trim().split('\n')).toHaveLength(voters);
-          expect((await pods.apply()).stdout).toContain('No steps are left.');
-          expect(await readFile(pods.manifest, 'utf8')).toContain(`replicas: ${voters}\n`);
-        };
-        await resize(5, first);
-        await resize(3, second);
+  it.each([
+    { first: 3, second: 5, isBegunByHand: false },
+    { first: 1, second: 4, isBegunByHand: false },
+    { first: 2, second: 1, isBegunByHand: true },
+  ])(
+    'grows to five voters while server $first leads, and shrinks to three while $second leads',
+    async ({ first, second, isBegunByHand }) => {
+      const pods = await install(`leaders-${first}-${second}`);
+      const resize = async (voters: number, leader: number) => {
+        await pods.elect(leader, 8 - voters);
+        await pods.setVoters(voters);
+        await underLoad(`to ${voters} voters, led by ${leader}`, pods.clients, async () => {
+          if (isBegunByHand) {
+            // A plain apply, and an eviction of the pod that joins or leaves.
+            const last = voters === 5 ? 4 : 5;
+            await pods.applyNextStage();
+            await pods.awaitServing(last);
+            await pods.kubectl('delete', pods.pod(last));
+            await pods.awaitServing(last);
+          }
+          const { code, stdout, stderr } = await pods.apply(
+            '--apply',
+            '--clients-moved',
+            '--stable-for',
+            '1s',
+          );
+          expect(code, stdout + stderr).toBe(0);
+        });
+        const names = await pods.kubectl('get', 'pods', '--output=name');
+        expect(names.trim().split('\n')).toHaveLength(voters);
+        expect((await pods.apply()).stdout).toContain('No steps are left.');
+        expect(await readFile(pods.manifest, 'utf8')).toContain(`replicas: ${voters}\n`);
+      };
+      await resize(5, first);
+      await resize(3, second);
 
-        await pods.setVoters(5);
-        const again = await pods.apply('--apply');
-        expect(again.code).toBe(1);
-        expect(again.stdout).toContain(
-          `delete the claims data-${NAME}-3 datalog-${NAME}-3 data-${NAME}-4`,
-        );
-      },
-    );
-
-    it('restarts every pod, but not after an eviction, with changed claims or during a stage', async () => {
-      const pods = await install('restart');
-      const readUids = async () =>
-        (await pods.kubectl('get', 'pods', '--output=jsonpath={.items[*].metadata.uid}')).split(
-          ' ',
-        );
-      const restart = () => zkw(['restart', 'pods', '--kubectl', '--apply', '--stable-for', '1s']);
-      const driver = new KubectlDriver({
-        context: cluster.context,
-        namespace: 'restart',
-        name: NAME,
-      });
-      await driver.check({ rows: [], remaining: [], finished: 0 });
-      await pods.kubectl('delete', pods.pod(2));
-      const step = { action: 'restart', id: 1, label: '1', list: podMembership(3, 0) } as const;
-      await expect(driver.act({ step, host: '' }, AbortSignal.timeout(MINUTE))).rejects.toThrow(
-        `Something else has deleted the pod ${NAME}-1.`,
-      );
-      await pods.awaitServing(3);
-      expect(await driver.readLog(2, AbortSignal.timeout(MINUTE))).toContain('FOLLOWING');
-
-      const before = await readUids();
-      await underLoad('restart', pods.clients, async () => {
-        const { code, stdout, stderr } = await restart();
-        expect(code, stdout + stderr).toBe(0);
-      });
-      const after = await readUids();
-      expect(after.filter((uid) => !before.includes(uid))).toHaveLength(3);
-
-      const text = await readFile(pods.manifest, 'utf8');
-      await writeFile(pods.manifest, text.replace(/storage: \d+Gi/, 'storage: 500Gi'));
-      expect((await pods.apply('--apply')).stderr).toContain('volumeClaimTemplates');
-      await writeFile(pods.manifest, text);
       await pods.setVoters(5);
-      await pods.applyNextStage();
-      expect((await restart()).stderr).toContain('would return with a different server list');
-      expect(await readUids()).toEqual(expect.arrayContaining(after));
+      const again = await pods.apply('--apply');
+      expect(again.code).toBe(1);
+      expect(again.stdout).toContain(
+        `delete the claims data-${NAME}-3 datalog-${NAME}-3 data-${NAME}-4`,
+      );
+    },
+  );
+
+  it('restarts every pod, but not after an eviction, with changed claims or during a stage', async () => {
+    const pods = await install('restart');
+    const readUids = async () =>
+      (await pods.kubectl('get', 'pods', '--output=jsonpath={.items[*].metadata.uid}')).split(' ');
+    const restart = () => zkw(['restart', 'pods', '--kubectl', '--apply', '--stable-for', '1s']);
+    const driver = new KubectlDriver({
+      context: cluster.context,
+      namespace: 'restart',
+      name: NAME,
     });
+    await driver.check({ rows: [], remaining: [], finished: 0 });
+    await pods.kubectl('delete', pods.pod(2));
+    const step = { action: 'restart', id: 1, label: '1', list: podMembership(3, 0) } as const;
+    await expect(driver.act({ step, host: '' }, AbortSignal.timeout(MINUTE))).rejects.toThrow(
+      `Something else has deleted the pod ${NAME}-1.`,
+    );
+    await pods.awaitServing(3);
+    expect(await driver.readLog(2, AbortSignal.timeout(MINUTE))).toContain('FOLLOWING');
+
+    const before = await readUids();
+    await underLoad('restart', pods.clients, async () => {
+      const { code, stdout, stderr } = await restart();
+      expect(code, stdout + stderr).toBe(0);
+    });
+    const after = await readUids();
+    expect(after.filter((uid) => !before.includes(uid))).toHaveLength(3);
+
+    const text = await readFile(pods.manifest, 'utf8');
+    await writeFile(pods.manifest, text.replace(/storage: \d+Gi/, 'storage: 500Gi'));
+    expect((await pods.apply('--apply')).stderr).toContain('volumeClaimTemplates');
+    await writeFile(pods.manifest, text);
+    await pods.setVoters(5);
+    await pods.applyNextStage();
+    expect((await restart()).stderr).toContain('would return with a different server list');
+    expect(await readUids()).toEqual(expect.arrayContaining(after));
   });
-}
+});

@@ -1,18 +1,15 @@
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random';
 import { createPlacement } from '../../../src/domain/rings/placement/createPlacement';
 import type { Placement } from '../../../src/domain/rings/placement/placement';
 import type { Options } from '../../../src/domain/rings/placement/types';
 import { askJvm, askLibrdkafka, askPython } from '../../tools/placement/libraries';
-import { ensurePlacementPrograms } from '../../tools/placement/packages.mjs';
 import { byteKeys, SEED, servers, textKeys } from './samples';
 
 /**
  * These tests check the partition or bucket of a key, independent of any server
  * assignment.
  */
-
-beforeAll(ensurePlacementPrograms, 600_000);
 
 const random = new Random(SEED);
 const bytes = byteKeys(random);

@@ -1,9 +1,8 @@
-import { beforeAll, test } from 'vitest';
+import { test } from 'vitest';
 import { Random } from '../../../src/base/random';
 import type { Server } from '../../../src/domain/rings/placement/types';
 import { effort } from '../../tools/long';
 import { placeWithHaproxy } from '../../tools/placement/haproxy';
-import { ensurePlacementPrograms } from '../../tools/placement/packages.mjs';
 import { expectSameOwners, type Comparison } from './compare';
 import { addressKeys, SEED, servers, pickPoolSize, transportKeys } from './samples';
 
@@ -49,8 +48,6 @@ function idOf(random: Random, index: number, i: number): { id?: number } {
   if (index % 4 === 2) return { id: 1 + i + 25 * random.below(80_000_000) };
   return index % 4 === 3 && i % 2 === 1 ? { id: i + 30 * random.below(2) } : {};
 }
-
-beforeAll(ensurePlacementPrograms, 600_000);
 
 test("matches HAProxy's routing of keys", async () => {
   const random = new Random(SEED);

@@ -1,4 +1,4 @@
-import { afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { silentLogger } from '../../../src/base/logger';
 import { Random } from '../../../src/base/random';
 import { MAX_PARTITIONS } from '../../../src/domain/rings/discovery/kafkaRing';
@@ -9,8 +9,8 @@ import { RingController } from '../../../src/ui/rings/controller';
 import { ZnodeFeed } from '../../../src/ui/rings/znodeFeed';
 import { createNodeClient } from '../../../src/zk/engine/nodeClient';
 import { Sessions } from '../../../src/zk/sessions';
+import { longIt } from '../../tools/longIt';
 import { askLibrdkafka, askPython } from '../../tools/placement/libraries';
-import { ensurePlacementPrograms } from '../../tools/placement/packages.mjs';
 import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, path } from '../engineSupport';
 import { SEED } from './samples';
@@ -20,7 +20,6 @@ import { SEED } from './samples';
  * `ZkData.scala`; no broker runs. kafka-python and librdkafka choose the expected partitions.
  */
 
-beforeAll(ensurePlacementPrograms, 600_000);
 afterEach(closeAll);
 
 const TOPIC = '/kafka/brokers/topics/orders';
@@ -204,13 +203,17 @@ test.each(['', '/kafka'])(
   },
 );
 
-test('reads the largest topic that it accepts, and says so once it grows', async () => {
-  const leaders = Array.from({ length: MAX_PARTITIONS }, () => 1 + random.below(3));
-  const { client, snapshot, owners } = await openRing(leaders);
-  const expected = await judge('kafka', leaders);
-  await eventually(() => expect(owners()).toEqual(expected));
+longIt(
+  'reads the largest topic that it accepts, and says so once it grows',
+  async () => {
+    const leaders = Array.from({ length: MAX_PARTITIONS }, () => 1 + random.below(3));
+    const { client, snapshot, owners } = await openRing(leaders);
+    const expected = await judge('kafka', leaders);
+    await eventually(() => expect(owners()).toEqual(expected));
 
-  await client.setData(path(TOPIC), encode(assignment(MAX_PARTITIONS + 1)), -1);
-  await eventually(() => expect(snapshot()?.message).toContain('has 4,001 partitions'));
-  expect(snapshot()?.servers).toEqual([]);
-}, 90_000);
+    await client.setData(path(TOPIC), encode(assignment(MAX_PARTITIONS + 1)), -1);
+    await eventually(() => expect(snapshot()?.message).toContain('has 4,001 partitions'));
+    expect(snapshot()?.servers).toEqual([]);
+  },
+  90_000,
+);

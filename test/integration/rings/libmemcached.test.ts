@@ -1,7 +1,6 @@
-import { beforeAll, test } from 'vitest';
+import { test } from 'vitest';
 import { Random } from '../../../src/base/random';
 import { askLibmemcached } from '../../tools/placement/libraries';
-import { ensurePlacementPrograms } from '../../tools/placement/packages.mjs';
 import { expectSameOwners, type Comparison } from './compare';
 import { byteKeys, SEED, servers, pickPoolSize } from './samples';
 
@@ -41,8 +40,6 @@ function comparisons(random: Random): Comparison[] {
     ),
   );
 }
-
-beforeAll(ensurePlacementPrograms, 600_000);
 
 test("matches libmemcached's key placement", async () => {
   const random = new Random(SEED);

@@ -1,9 +1,8 @@
-import { beforeAll, test } from 'vitest';
+import { test } from 'vitest';
 import { Random } from '../../../src/base/random';
 import type { Server } from '../../../src/domain/rings/placement/types';
 import { ensureHashRing } from '../../tools/placement/hashRing.mjs';
 import { askJvm, askPython } from '../../tools/placement/libraries';
-import { ensurePlacementPrograms } from '../../tools/placement/packages.mjs';
 import { expectSameOwners, type Comparison } from './compare';
 import { SEED, servers, pickPoolSize, textKeys } from './samples';
 
@@ -12,8 +11,6 @@ import { SEED, servers, pickPoolSize, textKeys } from './samples';
 /** Java formats an InetSocketAddress created from a host name as `name/ip:port`. */
 const resolved = (hasName: boolean, server: Server, index: number): Server =>
   hasName ? { ...server, address: `cache-${index}/${server.address}` } : server;
-
-beforeAll(ensurePlacementPrograms, 600_000);
 
 test("matches spymemcached's key placement", async () => {
   const random = new Random(SEED);

@@ -1,8 +1,7 @@
-import { beforeAll, test } from 'vitest';
+import { test } from 'vitest';
 import { Random } from '../../../src/base/random';
 import { effort } from '../../tools/long';
 import { placeWithNginx } from '../../tools/placement/nginx';
-import { ensurePlacementPrograms } from '../../tools/placement/packages.mjs';
 import { expectSameOwners, type Comparison } from './compare';
 import { addressKeys, SEED, servers, pickPoolSize, transportKeys } from './samples';
 
@@ -34,8 +33,6 @@ function oddAddress(address: string, i: number): string {
   const host = address.replace(/:\d+$/, '');
   return [address, host, `unix:/nowhere/${host}`][i % 3] ?? address;
 }
-
-beforeAll(ensurePlacementPrograms, 600_000);
 
 test("matches nginx's routing of keys", async () => {
   // Use a different seed, or mock servers from a concurrent test file would listen on these

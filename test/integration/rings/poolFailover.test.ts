@@ -3,12 +3,11 @@ import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { poolConfig } from '../../../src/domain/capacity/config/targets/pool';
 import { isProblems } from '../../../src/domain/common/problem';
 import { createPlacement } from '../../../src/domain/rings/placement/createPlacement';
 import { withDaemon } from '../../tools/placement/daemon';
-import { ensurePlacementPrograms } from '../../tools/placement/packages.mjs';
 import { withDirectory } from '../../tools/placement/temporary';
 import { listenAsMemcached } from '../../tools/placement/twemproxy';
 import { freePorts } from '../../tools/zookeeper/ports.mjs';
@@ -81,8 +80,6 @@ async function ask(front: string, request: string): Promise<number | undefined> 
   const index = /^(\d)\r\nEND/m.exec(reply)?.[1];
   return index === undefined ? undefined : Number(index);
 }
-
-beforeAll(ensurePlacementPrograms, 600_000);
 
 describe.each(Object.entries(PROXIES))('a pool generated for %s', (_, proxy) => {
   /** Runs the proxy while one server is down. `check` gets each key's owner while all are up. */

@@ -1,13 +1,12 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random';
 import { createPlacement } from '../../../src/domain/rings/placement/createPlacement';
 import type { Placement } from '../../../src/domain/rings/placement/placement';
 import { readPools } from '../../../src/domain/rings/proxies/readPools';
 import { askHaproxy } from '../../tools/placement/haproxy';
 import { addressInNginx, askNginx } from '../../tools/placement/nginx';
-import { ensurePlacementPrograms } from '../../tools/placement/packages.mjs';
 import { askTwemproxy, listenAsMemcached } from '../../tools/placement/twemproxy';
 import { addressKeys, pickPoolSize, sample, SEED, servers, transportKeys } from './samples';
 
@@ -19,8 +18,6 @@ const clients = addressKeys(random, 100);
 const flip = (): boolean => random.below(2) === 0;
 const pick = (texts: readonly string[]): string => random.pick(texts) ?? '';
 const numbers = [...Array(POOLS).keys()];
-
-beforeAll(ensurePlacementPrograms, 600_000);
 
 /** Builds a placement for each pool in a configuration file. */
 function placementsIn(text: string, fileName: string): Placement[] {

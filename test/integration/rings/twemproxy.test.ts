@@ -1,6 +1,5 @@
-import { beforeAll, test } from 'vitest';
+import { test } from 'vitest';
 import { Random } from '../../../src/base/random';
-import { ensurePlacementPrograms } from '../../tools/placement/packages.mjs';
 import { listenAsMemcached, placeWithTwemproxy } from '../../tools/placement/twemproxy';
 import { expectSameOwners, type Comparison } from './compare';
 import { SEED, servers, pickPoolSize, sample, transportKeys } from './samples';
@@ -29,8 +28,6 @@ function comparisons(random: Random, addresses: readonly string[]): Comparison[]
     }),
   );
 }
-
-beforeAll(ensurePlacementPrograms, 600_000);
 
 test("matches twemproxy's routing of keys", async () => {
   const random = new Random(SEED);

@@ -2,14 +2,14 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { ensureKazoo } from '../../tools/zookeeper/installKazoo.mjs';
+import { findPython } from '../../tools/programs/find.mjs';
 import { startTestSandbox } from './sandboxSupport';
 
 const SCRIPT = fileURLToPath(new URL('../../tools/recipes.py', import.meta.url));
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
 
 test("kazoo's lock, election, queues and party work on the sandbox", async () => {
-  const python = await ensureKazoo();
+  const python = await findPython('kazoo');
   const sandbox = await startTestSandbox();
   try {
     const { stdout } = await promisify(execFile)(python, ['-I', SCRIPT, sandbox.connectString]);

@@ -3,6 +3,7 @@ import type { ReportJson } from '../../../src/domain/findings/reportText';
 import { ContentLoader } from '../../../src/sandbox/contents';
 import { sendFourLetterWord } from '../../../src/zk/admin/fourLetterWords';
 import { parseSrvr } from '../../../src/zk/admin/metrics';
+import { longIt } from '../../tools/longIt';
 import { closeAll, connected, path, until } from '../engineSupport';
 import { zkwInProcess } from '../zkwProcess';
 import { startTestSandbox, type TestSandbox } from './sandboxSupport';
@@ -42,15 +43,18 @@ it('names only --apply as the way to restart the sandbox', async () => {
   expect((await zkw('restart')).stderr).toMatch(/to act, add --apply\n/);
 });
 
-it('restarts each server of the sandbox for zkw restart --apply, with one election', async () => {
-  const [before] = await describeServers();
-  const { code, stdout } = await zkw('restart', '--apply');
-  expect([code, stdout]).toEqual([0, expect.stringContaining('Done. Steps taken: 3.')]);
-  expect(stdout).toMatch(/\nDuration: \d+ s\nLeader changes: 1\nLongest time without a leader: /);
-  expect(stdout).toContain(`zkw rebalance ${sandbox.connectString}`);
-  const epoch = (before?.epoch ?? NaN) + 1;
-  expect(await describeServers()).toMatchObject([{ epoch }, { epoch }, { epoch }]);
-});
+longIt(
+  'restarts each server of the sandbox for zkw restart --apply, with one election',
+  async () => {
+    const [before] = await describeServers();
+    const { code, stdout } = await zkw('restart', '--apply');
+    expect([code, stdout]).toEqual([0, expect.stringContaining('Done. Steps taken: 3.')]);
+    expect(stdout).toMatch(/\nDuration: \d+ s\nLeader changes: 1\nLongest time without a leader: /);
+    expect(stdout).toContain(`zkw rebalance ${sandbox.connectString}`);
+    const epoch = (before?.epoch ?? NaN) + 1;
+    expect(await describeServers()).toMatchObject([{ epoch }, { epoch }, { epoch }]);
+  },
+);
 
 describe('the simulated ensemble', () => {
   it('shows its three problems, and loses one by rebalancing', async () => {

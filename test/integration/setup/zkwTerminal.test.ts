@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { complete } from '../../../src/cli/setup/completion/complete';
-import { ensureDebianPackages } from '../../tools/debian.mjs';
 import { startKazoo, type Kazoo } from '../../tools/kazoo.mjs';
 import { saveConnections } from '../../tools/savedConnections';
 import { emptyServer } from '../emptyServer';
@@ -45,7 +44,6 @@ afterAll(async () => {
 
 describe.each(['bash', 'zsh'])('completion in %s', (shell) => {
   it('completes commands, options, connections, files and hostile znode names', async () => {
-    if (shell === 'zsh') await ensureDebianPackages(['zsh'], 'testing completion');
     const home = join(folder, shell);
     await mkdir(home);
     // Except for completion, this zkw only shows the arguments that the shell passed to it.

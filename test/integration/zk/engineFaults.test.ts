@@ -6,6 +6,7 @@ import { ROOT } from '../../../src/domain/znodes/path';
 import { ZkSession } from '../../../src/zk/engine/session';
 import { whoAmI } from '../../../src/zk/engine/sessionOperations';
 import { withDefaults } from '../../../src/zk/engine/settings';
+import { longIt } from '../../tools/longIt';
 import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';
@@ -237,7 +238,7 @@ describe('session expiry', () => {
     for (const name of ['/d15', '/d15-later']) await writer.delete(path(name), -1);
   });
 
-  test('reconnects to a server that was rebuilt from scratch', async () => {
+  longIt('reconnects to a server that was rebuilt from scratch', async () => {
     const { client: writer } = await connected(server.connectString);
     for (let i = 0; i < 20; i++) await writer.create(path(`/n${i}`), bytes(''));
     const watched = await connected(proxy.connectString, { sessionTimeoutMs: 1_000 });

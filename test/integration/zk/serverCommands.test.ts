@@ -22,6 +22,7 @@ import {
 import { parseMntr, parseSrvr, readMonitor } from '../../../src/zk/admin/metrics';
 import { parseProperties } from '../../../src/zk/admin/serverConfiguration';
 import type { ServerCommandOptions } from '../../../src/zk/admin/serverExchange';
+import { ensureZooKeeper } from '../../tools/zookeeper/install.mjs';
 import { freePorts } from '../../tools/zookeeper/ports.mjs';
 import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs';
 import { runZkCli } from '../../tools/zookeeper/zkCli.mjs';
@@ -247,7 +248,7 @@ test("saves a snapshot from the AdminServer or explains why it can't", async () 
         onBytes: () => {},
         signal: AbortSignal.timeout(60_000),
       });
-    if (process.env['ZKW_ZOOKEEPER'] === '3.8') {
+    if ((await ensureZooKeeper()).version === '3.8') {
       await expect(save('ip')).rejects.toThrow('require ZooKeeper 3.9 or later');
       return;
     }

@@ -1,6 +1,5 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ensureDebianPackages } from '../debian.mjs';
 import { freePorts } from '../zookeeper/ports.mjs';
 import { createDirectory, Service } from './service';
 
@@ -20,7 +19,6 @@ export class ClickHouseServer extends Service {
 
   /** Starts the cluster `all`: one shard, with the `{replica}` macros `r1`, `r2` and so on. */
   static async startCluster(zooKeeperPort: number, size: number): Promise<ClickHouseServer[]> {
-    await ensureDebianPackages(['clickhouse-server', 'tzdata'], 'the ClickHouse tests');
     const ports = await freePorts(size);
     const replicas = ports.map(
       (port) => `<replica><host>127.0.0.1</host><port>${port}</port></replica>`,
@@ -62,7 +60,7 @@ export class ClickHouseServer extends Service {
 
   start(): Promise<void> {
     return this.launch(
-      ['/usr/sbin/clickhouse-server', `--config-file=${join(this.directory, 'config.xml')}`],
+      ['clickhouse-server', `--config-file=${join(this.directory, 'config.xml')}`],
       async () => (await this.query('SELECT 1')) === '1',
     );
   }

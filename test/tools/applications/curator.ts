@@ -4,7 +4,6 @@ import { delimiter } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { cached } from '../cache.mjs';
-import { ensureDebianPackages } from '../debian.mjs';
 import { ensureZooKeeper } from '../zookeeper/install.mjs';
 import { QUICK_JVM } from '../zookeeper/prepare.mjs';
 import { createDirectory, Service } from './service';
@@ -18,10 +17,6 @@ const JARS = ['curator-client', 'curator-framework', 'curator-recipes', 'guava']
 export type Recipe = 'mutex' | 'semaphore' | 'upgrade';
 
 async function javaCommand(): Promise<string[]> {
-  await ensureDebianPackages(
-    ['libcurator-recipes-java', 'default-jdk-headless'],
-    'the Curator tests',
-  );
   const { javaPath, classPathJars } = await ensureZooKeeper();
   const jars = [...classPathJars, ...JARS].join(delimiter);
   const classes = await cached(

@@ -2,13 +2,11 @@ import { execFile } from 'node:child_process';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { ensureDebianPackages } from '../debian.mjs';
 import { freePorts } from '../zookeeper/ports.mjs';
 import { createDirectory, Service } from './service';
 
 const run = promisify(execFile);
 
-const PACKAGES = ['patroni', 'python3-kazoo', 'postgresql'];
 const VERSIONS = '/usr/lib/postgresql';
 /** PostgreSQL refuses to run as root. */
 const isRoot = process.getuid?.() === 0;
@@ -23,7 +21,6 @@ export class PatroniMember extends Service {
 
   /** Prepares a member without starting it. */
   static async create(zooKeeper: string, scope: string, name: string): Promise<PatroniMember> {
-    await ensureDebianPackages(PACKAGES, 'the Patroni tests');
     const directory = await createDirectory();
     const [api = 0, sql = 0] = await freePorts(2);
     const [version = ''] = await readdir(VERSIONS);

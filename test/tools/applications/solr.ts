@@ -2,7 +2,6 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { cached } from '../cache.mjs';
-import { ensureDebianPackages } from '../debian.mjs';
 import { ensureZooKeeper } from '../zookeeper/install.mjs';
 import { freePorts } from '../zookeeper/ports.mjs';
 import { QUICK_JVM } from '../zookeeper/prepare.mjs';
@@ -12,7 +11,6 @@ const PACKAGE = 'apache-solr=9.10.1';
 
 /** Installs Solr from conda-forge, and returns the folder that contains `bin/solr`. */
 export async function ensureSolr(): Promise<string> {
-  await ensureDebianPackages(['curl'], "Solr's remedies");
   const folder = await cached('solr', PACKAGE, 'Solr', async (target) => {
     // Without its dependencies, because it runs on the same Java as ZooKeeper.
     const options = ['--yes', '--no-deps', '--override-channels', '--channel', 'conda-forge'];
@@ -22,12 +20,7 @@ export async function ensureSolr(): Promise<string> {
       '--prefix',
       join(target, 'env'),
       PACKAGE,
-    ]).catch((error: unknown) => {
-      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-      throw new Error(
-        `Missing for the Solr tests: micromamba, which installs ${PACKAGE} from conda-forge.`,
-      );
-    });
+    ]);
   });
   return join(folder, 'env/libexec/apache-solr');
 }

@@ -3,9 +3,8 @@ import { once } from 'node:events';
 import { delimiter } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { ensureDebianPackages } from '../debian.mjs';
+import { findPython } from '../programs/find.mjs';
 import { ensureZooKeeper } from '../zookeeper/install.mjs';
-import { ensureKazoo } from '../zookeeper/installKazoo.mjs';
 import { QUICK_JVM } from '../zookeeper/prepare.mjs';
 
 /** A session as its own client sees it. */
@@ -39,7 +38,9 @@ export async function startCrowd(
   count: number,
 ): Promise<Crowd> {
   const [program = '', ...args] =
-    library === 'java' ? await javaCommand() : [await ensureKazoo(), '-I', beside('crowd.py')];
+    library === 'java'
+      ? await javaCommand()
+      : [await findPython('kazoo'), '-I', beside('crowd.py')];
   const child = spawn(program, [...args, connectString, String(count)]);
   const exited = once(child, 'close');
   let stderr = '';
@@ -68,7 +69,6 @@ export async function startCrowd(
 }
 
 async function javaCommand(): Promise<string[]> {
-  await ensureDebianPackages(['default-jdk-headless'], 'the tests with Java clients');
   const { javaPath, classPathJars } = await ensureZooKeeper();
   return [javaPath, ...QUICK_JVM, '-cp', classPathJars.join(delimiter), beside('Crowd.java')];
 }

@@ -1,9 +1,8 @@
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { IMAGE } from '../../../src/domain/capacity/config/targets/container';
@@ -15,21 +14,6 @@ const run = promisify(execFile);
 const script = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
 const CNI = process.env['CNI'] ?? '/usr/lib/cni';
-const PROGRAMS = [
-  ...['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubelet', 'kubectl'],
-  ...['containerd', 'ctr', 'runc', 'jlink', 'ip', 'openssl', 'unshare'],
-];
-
-/** Returns why this machine can't run pods, or undefined if it can. See test/README.md. */
-export function explainNoPods(): string | undefined {
-  if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'they need root on Linux';
-  const folders = (process.env['PATH'] ?? '').split(delimiter);
-  const missing = PROGRAMS.filter((name) => !folders.some((at) => existsSync(join(at, name))));
-  if (!existsSync(join(CNI, 'bridge'))) missing.push(`the CNI plugins in ${CNI}`);
-  if (missing.length > 0) return `missing ${missing.join(', ')} (see test/README.md)`;
-  const { status } = spawnSync('unshare', ['--net', '--mount', '--pid', '--fork', 'true']);
-  return status === 0 ? undefined : 'this machine does not allow new namespaces';
-}
 
 /** A Kubernetes cluster with real kubelets and containers, in private namespaces. */
 export class Cluster extends Service {

@@ -4,6 +4,7 @@ import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { cached } from '../cache.mjs';
+import { findPython } from '../programs/find.mjs';
 import { askLineProgram } from './lineProgram';
 import type { OracleCase } from './oracle';
 
@@ -45,11 +46,8 @@ export const askJvm: Ask = async (keys, cases) => {
   return askLineProgram(['java', ...flags, '-cp', classPath, 'Jvm'], keys, cases);
 };
 
-/**
- * See peers.py for the case format. Uses the system Python, because other installs don't see
- * Debian's packages.
- */
-export const askPython: Ask = (keys, cases) =>
-  askLineProgram(['/usr/bin/python3', '-I', beside('peers.py')], keys, cases);
+/** See peers.py for the case format. */
+export const askPython: Ask = async (keys, cases) =>
+  askLineProgram([await findPython('uhashring, kafka'), '-I', beside('peers.py')], keys, cases);
 
 const beside = (name: string): string => fileURLToPath(new URL(name, import.meta.url));

@@ -1,15 +1,13 @@
 // @ts-check
-/** Finds an installed browser for the workbench, or installs Debian's Chromium. */
+/** Finds an installed browser for the workbench. */
 
-import { access, constants } from 'node:fs/promises';
-import { delimiter, join } from 'node:path';
-import { ensureDebianPackages } from '../debian.mjs';
+import { join } from 'node:path';
+import { isExecutable, searchPath } from '../programs/find.mjs';
 
 /** The headless shell is preferred because it uses about 25% less CPU. */
-const PACKAGE = 'chromium-headless-shell';
 const NAMES = [
-  ...[PACKAGE, 'chromium', 'chromium-browser'],
-  ...['google-chrome', 'google-chrome-stable'],
+  ...['chromium-headless-shell', 'chromium', 'chromium-browser'],
+  ...['google-chrome', 'google-chrome-stable', 'chrome'],
 ];
 const MACOS_PATHS = [
   '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
@@ -28,50 +26,11 @@ export const CHROMIUM_FLAGS = [
   '--js-flags=--no-opt',
 ];
 
-/**
- * Returns the path of a Chromium binary, installing one if necessary. `CHROMIUM_PATH` overrides it.
- * @returns {Promise<string>}
- */
-export async function ensureChromium() {
+/** Returns `CHROMIUM_PATH`, or else the path of Chromium or Chrome. Throws if there is none. */
+export function findChromium() {
   const chosen = process.env['CHROMIUM_PATH'];
-  if (chosen) {
-    if (await isExecutable(chosen)) return chosen;
-    throw new Error(`CHROMIUM_PATH is not a program: ${chosen}`);
-  }
-  const found = await find();
-  if (found) return found;
-  await ensureDebianPackages([PACKAGE], 'the browser tests (or set CHROMIUM_PATH)');
-  const installed = await find();
-  if (installed) return installed;
-  throw new Error(`Debian package ${PACKAGE} is installed but there is no program "${PACKAGE}".`);
-}
-
-/**
- * Returns the browser package to install, or nothing if a browser is available.
- * @returns {Promise<string[]>}
- */
-export async function missingBrowser() {
-  return process.env['CHROMIUM_PATH'] || (await find()) ? [] : [PACKAGE];
-}
-
-async function find() {
-  const folders = ['/usr/bin', ...(process.env['PATH'] ?? '').split(delimiter)];
-  for (const name of NAMES) {
-    for (const folder of folders) {
-      const path = join(folder, name);
-      if (await isExecutable(path)) return path;
-    }
-  }
-  for (const path of MACOS_PATHS) {
-    if (await isExecutable(path)) return path;
-  }
-  return undefined;
-}
-
-/** @param {string} path */
-async function isExecutable(path) {
-  return access(path, constants.X_OK).then(
-    () => true,
-    () => false,
-  );
+  const usual = NAMES.flatMap((name) => searchPath().map((folder) => join(folder, name)));
+  const found = (chosen ? [chosen] : [...usual, ...MACOS_PATHS]).find(isExecutable);
+  if (!found) throw new Error('Install Chrome or Chromium, or set CHROMIUM_PATH to its program.');
+  return found;
 }

@@ -5,7 +5,7 @@
  */
 
 import { chromium } from 'playwright-core';
-import { CHROMIUM_FLAGS, ensureChromium } from './chromium.mjs';
+import { CHROMIUM_FLAGS, findChromium } from './chromium.mjs';
 
 /**
  * Animations such as fading scrollbars use half a CPU core, and Playwright waits for moving
@@ -42,7 +42,7 @@ const NO_BLOBS = `{
  * @returns {Promise<{ page: import('playwright-core').Page, close: () => Promise<void> }>}
  */
 export async function openWindow({ painted, ...options }) {
-  const executablePath = await ensureChromium();
+  const executablePath = findChromium();
   // Avoids IPC overhead. This flag is unsupported, so suspect it first if a new Chromium crashes.
   const single = !painted && executablePath.endsWith('headless-shell') ? ['--single-process'] : [];
   const browser = await chromium.launch({ executablePath, args: [...CHROMIUM_FLAGS, ...single] });

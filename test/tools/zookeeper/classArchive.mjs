@@ -15,7 +15,7 @@ import { planServers, prepareServer } from './prepare.mjs';
 export async function classArchive(install) {
   const files = [install.javaPath, ...install.classPathJars];
   const times = await Promise.all(files.map(async (file) => (await stat(file)).mtimeMs));
-  const name = `zookeeper-classes-${process.env['ZKW_ZOOKEEPER'] ?? 'installed'}`;
+  const name = `zookeeper-classes-${install.version}`;
   const folder = await cached(
     name,
     `${files.join()} ${times.join()}`,

@@ -1,5 +1,6 @@
 // @ts-check
 
+import { requirePrograms } from '../programs/provide.mjs';
 import { startEnsemble, startStandalone } from './server.mjs';
 
 /**
@@ -17,6 +18,7 @@ if (kind !== 'standalone' && kind !== 'ensemble') {
   process.exit(2);
 }
 
+await requirePrograms(['Java', 'ZooKeeper']);
 const running = await starters[kind]();
 console.log(running.connectString);
 const keepAlive = setInterval(() => {}, 60_000);

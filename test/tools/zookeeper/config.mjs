@@ -97,10 +97,3 @@ export function configText(lines) {
     .map(([key, value]) => `${key}=${value}\n`)
     .join('');
 }
-
-export const LOG4J_PROPERTIES = `\
-log4j.rootLogger=INFO, CONSOLE
-log4j.appender.CONSOLE=org.apache.log4j.ConsoleAppender
-log4j.appender.CONSOLE.layout=org.apache.log4j.PatternLayout
-log4j.appender.CONSOLE.layout.ConversionPattern=%d{ISO8601} %-5p [%t:%c{1}] %m%n
-`;

@@ -5,7 +5,6 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { cached } from '../cache.mjs';
-import { ensureDebianPackages } from '../debian.mjs';
 
 const SLOW_FSYNC = `
 #include <stdio.h>
@@ -90,7 +89,6 @@ export const ensureFirewall = () => build('firewall', 'firewall', FIREWALL);
  */
 async function build(name, file, source) {
   const folder = await cached(name, source, `the ${name} library`, async (cwd) => {
-    await ensureDebianPackages(['gcc', 'libc6-dev'], 'the tests that inject faults');
     await writeFile(join(cwd, 'source.c'), source);
     await promisify(execFile)('gcc', ['-shared', '-fPIC', '-o', `${file}.so`, 'source.c'], { cwd });
   });

@@ -3,7 +3,7 @@
 import { mkdir, mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { configText, LOG4J_PROPERTIES } from './config.mjs';
+import { configText } from './config.mjs';
 import { freePorts } from './ports.mjs';
 import { PortTakenError } from './startFailure.mjs';
 import { ZkServer } from './zkServer.mjs';
@@ -26,10 +26,20 @@ import { ZkServer } from './zkServer.mjs';
 
 export const DEFAULT_TICK_MS = 500;
 
+/** Without a configuration, the logback in Apache's releases prints every request. */
+export const QUIET_LOGBACK = `-Dlogback.configurationFile=${new URL('logback.xml', import.meta.url).href}`;
+
 /** With only the C1 compiler and the serial GC, a server starts in half a second and uses 70 MB. */
 export const QUICK_JVM = [
   ...['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData'],
   '-Dzookeeper.jmx.log4j.disable=true',
+  QUIET_LOGBACK,
+];
+
+/** Added to `QUICK_JVM`, makes a server log to stdout with either logging library. */
+export const SERVER_LOGGING = [
+  `-Dlog4j.configuration=${new URL('log4j.properties', import.meta.url).href}`,
+  '-Dtest.log.level=INFO',
 ];
 
 const MAIN = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
@@ -64,7 +74,6 @@ export async function prepareServer(install, plan, lines, options) {
   const { extraConfig = {} } = options;
   const extra = typeof extraConfig === 'function' ? await extraConfig(plan.id) : extraConfig;
   await writeFile(inDirectory('zoo.cfg'), configText({ ...lines, ...extra }));
-  await writeFile(inDirectory('log4j.properties'), LOG4J_PROPERTIES);
   await writeFile(join(plan.dataDir, 'myid'), `${plan.id}\n`);
   const variables = Object.entries(options.env?.(plan.id) ?? {}).map((entry) => entry.join('='));
   const command = [
@@ -72,7 +81,7 @@ export async function prepareServer(install, plan, lines, options) {
     install.javaPath,
     ...QUICK_JVM,
     `-Xmx${options.heap ?? '256m'}`,
-    `-Dlog4j.configuration=file:${inDirectory('log4j.properties')}`,
+    ...SERVER_LOGGING,
     // Delete expired TTL and container znodes within a second instead of a minute.
     '-Dznode.container.checkIntervalMs=1000',
     // By default, election notifications back off to once a minute while there is no quorum.

@@ -6,19 +6,14 @@ import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { createNodeClient } from '../../../../src/zk/engine/nodeClient';
-import { ensureDebianPackages } from '../../../tools/debian.mjs';
+import { findPython } from '../../../tools/programs/find.mjs';
 import { classArchive } from '../../../tools/zookeeper/classArchive.mjs';
-import {
-  type ConfigLines,
-  configText,
-  LOG4J_PROPERTIES,
-} from '../../../tools/zookeeper/config.mjs';
+import { type ConfigLines, configText } from '../../../tools/zookeeper/config.mjs';
 import { fourLetterWord, serverMode } from '../../../tools/zookeeper/fourLetterWord.mjs';
 import { type GuardedProcess, startGuarded } from '../../../tools/zookeeper/guardedProcess.mjs';
 import { ensureZooKeeper } from '../../../tools/zookeeper/install.mjs';
-import { ensureKazoo } from '../../../tools/zookeeper/installKazoo.mjs';
 import { ensureFirewall, ensureSlowFsync } from '../../../tools/zookeeper/preload.mjs';
-import { QUICK_JVM } from '../../../tools/zookeeper/prepare.mjs';
+import { QUICK_JVM, SERVER_LOGGING } from '../../../tools/zookeeper/prepare.mjs';
 import { path } from '../../engineSupport';
 import { zkw } from '../../zkwProcess';
 
@@ -85,7 +80,6 @@ export class Lab {
     const lab = new Lab(await mkdtemp(join(tmpdir(), 'zookeeper-lab-')), settings, listing);
     const hosts = [1, 2, 3, 4, 5].map((n) => `${lab.host(n)} zk${n}.invalid\n`);
     await writeFile(join(lab.folder, 'hosts'), `127.0.0.1 localhost\n${hosts.join('')}`);
-    await writeFile(join(lab.folder, 'log4j.properties'), LOG4J_PROPERTIES);
     return lab;
   }
 
@@ -116,7 +110,7 @@ export class Lab {
       ...[install.javaPath, ...QUICK_JVM, `-Xmx${setup.heap ?? '256m'}`],
       ...(setup.version ? [] : [await classArchive(install)]),
       ...['-Djava.net.preferIPv4Stack=true', `-Djdk.net.hosts.file=${this.folder}/hosts`],
-      `-Dlog4j.configuration=file:${this.folder}/log4j.properties`,
+      ...SERVER_LOGGING,
       ...['-cp', install.classPathJars.join(delimiter)],
       ...['org.apache.zookeeper.server.quorum.QuorumPeerMain', this.file(n, 'zoo.cfg')],
     ];
@@ -223,7 +217,6 @@ export class Lab {
 
   /** Starts HAProxy in front of the three servers, and returns its address. */
   async balance(): Promise<string> {
-    await ensureDebianPackages(['haproxy'], 'the load balancer tests');
     const file = join(this.folder, 'haproxy.cfg');
     const lines = [
       ...['global', 'maxconn 200', 'defaults', 'mode tcp', 'retries 3', 'option redispatch 1'],
@@ -280,7 +273,7 @@ let python: Promise<string> | undefined;
 
 /** Runs a Python that has kazoo, and returns what it printed. */
 export const runPython = async (...args: string[]): Promise<string> =>
-  (await run(await (python ??= ensureKazoo()), ['-I', ...args])).stdout;
+  (await run(await (python ??= findPython('kazoo')), ['-I', ...args])).stdout;
 
 /** Returns the claims that don't hold, or can't be judged. Slow writes count against `commits`. */
 export const brokenClaims = ({ claims, pace }: Truth): string[] =>

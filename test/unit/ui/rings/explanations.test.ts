@@ -23,7 +23,7 @@ import { computeKeyTrace } from '../../../../src/ui/rings/keyTrace';
 import { effort, seedFrom } from '../../../tools/long';
 import { ok, place } from '../../domain/rings/placement/place';
 
-const RUNS = { numRuns: effort(4, 60), seed: seedFrom('ZKW_SEED') };
+const RUNS = { numRuns: effort(2, 60), seed: seedFrom('ZKW_SEED') };
 const HASHING = presets.filter(({ policy }) => !policy);
 
 /** Numbered keys would cluster under FNV. Addresses are scattered, and every preset accepts them. */
@@ -248,7 +248,7 @@ describe.each(HASHING.filter(({ assignment }) => !assignment))('a what-if in $id
     fc.assert(fc.property(scenarios, check), {
       ...RUNS,
       examples: [[{ servers, whatIf }]],
-      numRuns: effort(10, 60),
+      numRuns: effort(4, 60),
       endOnFailure: true,
     });
   });

@@ -1,34 +1,26 @@
 // @ts-check
-/**
- * Installs system packages for the tests. CI runs as root on Debian, so missing packages are
- * installed on demand. Elsewhere, the error lists what to install manually.
- */
+/** Installs system packages for the tests. */
 
-import { execFile, spawn } from 'node:child_process';
-import { access, rm, writeFile } from 'node:fs/promises';
-import { promisify } from 'node:util';
+import { spawn } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { rm, writeFile } from 'node:fs/promises';
 
-const run = promisify(execFile);
+const SYSTEM = '/etc/os-release';
 
-/**
- * Installs any missing Debian packages. Returns quickly if none are missing.
- * @param {string[]} packages names of Debian packages
- * @param {string} why completes "… needed for", e.g. "the interface tests"
- * @returns {Promise<void>}
- */
-export async function ensureDebianPackages(packages, why) {
-  const missing = await missingPackages(packages);
-  if (missing.length === 0) return;
-  const names = missing.join(' ');
-  if (!(await isDebian()) || process.getuid?.() !== 0) {
-    throw new Error(
-      `Missing for ${why}: ${names}. Install manually (Debian: apt-get install ${names}).`,
-    );
-  }
-  process.stderr.write(`installing ${names} for ${why}\n`);
-  await apt(['update'], names, why);
+/** Derivatives such as Ubuntu don't count, because their mirrors have other packages and releases. */
+export const isDebian = existsSync(SYSTEM) && /^ID="?debian"?$/m.test(readFileSync(SYSTEM, 'utf8'));
+export const canInstall = isDebian && process.getuid?.() === 0;
+
+/** @type {Promise<void> | undefined} */
+let updated;
+
+/** Installs Debian packages, and rejects with apt's error. @param {string[]} packages */
+export async function installPackages(packages) {
+  const names = packages.join(' ');
+  process.stderr.write(`installing ${names}\n`);
+  await (updated ??= apt(['update'], names));
   await withoutServices(() =>
-    apt(['install', '-y', '--no-install-recommends', ...missing], names, why),
+    apt(['install', '-y', '--no-install-recommends', ...packages], names),
   );
 }
 
@@ -48,32 +40,13 @@ async function withoutServices(install) {
   return install().finally(() => rm(policy));
 }
 
-/** @param {string[]} packages */
-async function missingPackages(packages) {
-  // dpkg-query fails if a package is unknown, and doesn't exist on other systems.
-  const { stdout } = await run('dpkg-query', [
-    ...['-W', '-f', '${Package} ${db:Status-Status}\n'],
-    ...packages,
-  ]).catch((error) => ({ stdout: String(error.stdout) }));
-  const lines = stdout.split('\n');
-  return packages.filter((name) => !lines.includes(`${name} installed`));
-}
-
-async function isDebian() {
-  return access('/etc/debian_version').then(
-    () => true,
-    () => false,
-  );
-}
-
 /**
  * Other steps of the same job may be installing too: wait for their lock instead of failing.
  * The package lists have a lock of their own that `DPkg::Lock` does not cover, hence the retries.
  * @param {string[]} args
  * @param {string} names
- * @param {string} why
  */
-async function apt(args, names, why) {
+async function apt(args, names) {
   const argv = ['-q', '-o', 'DPkg::Lock::Timeout=300', ...args];
   for (let attempt = 1; ; attempt++) {
     const { code, output } = await aptOnce(argv);
@@ -83,7 +56,7 @@ async function apt(args, names, why) {
       continue;
     }
     const reason = output.split('\n').findLast((line) => line.startsWith('E:')) ?? `code ${code}`;
-    throw new Error(`Could not install ${names} for ${why}: apt-get ${args[0]} said "${reason}".`);
+    throw new Error(`Could not install ${names}: apt-get ${args[0]} said "${reason}".`);
   }
 }
 

@@ -1,0 +1,59 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  long:
+    strategy:
+      fail-fast: false
+      matrix:
+        # A unit test compares this list with test/tools/longParts.mjs.
+        part:
+          [
+            planner,
+            unit,
+            solr,
+            applications,
+            survival,
+            capacity,
+            campaign,
+            incidents,
+            health,
+            pods,
+            operations,
+            znodes,
+            client,
+            versions,
+            clicks,
+            editor,
+          ]
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    container:
+      image: node:20-bookworm
+      # As in ci.yml. Pods and full disks also need namespaces, and containerd a real file system.
+      options: --init --shm-size=2g --privileged --volume /tmp
+    steps:
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
+        with:
+          persist-credentials: false
+      - if: matrix.part == 'solr' || matrix.part == 'pods'
+        uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+      - if: matrix.part == 'pods'
+        run: |
+          micromamba create --yes --prefix /opt/k8s --channel conda-forge kubernetes-server=1.34 kubernetes-node=1.34 kubernetes-client=1.34 etcd
+          echo /opt/k8s/bin >> "$GITHUB_PATH"
+      - run: npm run test:long -- ${{ matrix.part }}
+      - name: Upload reports and screenshots
+        if: failure()
+        uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
+        with:
+          name: test-output-${{ matrix.part }}
+          path: test/output/
+          overwrite: true

@@ -1,0 +1,45 @@
+// @ts-check
+/** Divides `npm run test:long` into parts that each take at most 30 minutes on two cores. */
+
+import { SUITES, UI_FEATURES } from './suites.mjs';
+
+/**
+ * Each part's suites, with a pattern for their files or UI features. The first match wins, and the
+ * last part of each suite takes the rest, so a new test can't be left out.
+ * @type {Record<string, Record<string, RegExp>>}
+ */
+const PARTS = {
+  planner: { unit: /rollout/ },
+  unit: { unit: /./ },
+  solr: { integration: /applications\/solr/ },
+  applications: { integration: /applications\// },
+  survival: { integration: /plansSurvive/ },
+  capacity: { integration: /capacity\/|rings\// },
+  campaign: { integration: /campaign\.long/ },
+  incidents: { integration: /incidents\// },
+  health: { integration: /health\// },
+  pods: { integration: /pods\.long/ },
+  operations: { integration: /operations\// },
+  znodes: { integration: /znodes\// },
+  client: { integration: /./ },
+  versions: { 'integration-3.9': /./, 'host-newest': /./ },
+  clicks: { ui: /clicks|sample/ },
+  editor: { ui: /./ },
+};
+
+export const LONG_PARTS = Object.keys(PARTS);
+
+/**
+ * Lists what a part runs. `ZKW_LONG` must be set.
+ * @param {string} part
+ * @returns {import('./lanes.mjs').Run[]}
+ */
+export function listRuns(part) {
+  return SUITES.filter(({ name }) => PARTS[part]?.[name]).map((suite) => ({
+    name: `${part}: ${suite.name}`,
+    suite,
+    filters: (suite.name === 'ui' ? UI_FEATURES : suite.files([])).filter(
+      (test) => LONG_PARTS.find((it) => PARTS[it]?.[suite.name]?.test(test)) === part,
+    ),
+  }));
+}

@@ -1,0 +1,61 @@
+// @ts-check
+/** Looks for programs where people have them. */
+
+import { execFile } from 'node:child_process';
+import { accessSync, constants } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { promisify } from 'node:util';
+
+const run = promisify(execFile);
+
+/** The folders of PATH, after Java's and before the `sbin` folders that ordinary users lack. */
+export function searchPath() {
+  const { JAVA_HOME, PATH = '' } = process.env;
+  const sbin = ['/usr/local/sbin', '/usr/sbin', '/sbin', '/opt/homebrew/sbin'];
+  const folders = [JAVA_HOME ? join(JAVA_HOME, 'bin') : '', ...PATH.split(delimiter), ...sbin];
+  return [...new Set(folders.filter(Boolean))];
+}
+
+/** @param {string} path */
+export function isExecutable(path) {
+  try {
+    accessSync(path, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Returns the path of a command, and throws if there is none. @param {string} name */
+export function which(name) {
+  const path = searchPath()
+    .map((folder) => join(folder, name))
+    .find(isExecutable);
+  if (!path) throw new Error(`${name} is not on PATH.`);
+  return path;
+}
+
+/** Creates a check that all of these commands exist. @param {string[]} names */
+export const onPath =
+  (...names) =>
+  () =>
+    Promise.resolve().then(() => names.map(which));
+
+/** Creates a check that a shell command succeeds. @param {string} command */
+export const inShell = (command) => () =>
+  run('sh', ['-c', command], { env: { ...process.env, PATH: searchPath().join(delimiter) } });
+
+/** Creates a check that a compiler finds a header. @param {string} compiler @param {string} header */
+export const hasHeader = (compiler, header) =>
+  inShell(`echo '#include <${header}>' | ${compiler} -E - >/dev/null`);
+
+/**
+ * Returns a Python 3 that has these modules, and rejects if there is none. The system's comes
+ * first, because others don't see the distribution's packages.
+ * @param {string} modules as in an `import` statement
+ */
+export function findPython(modules) {
+  /** @param {string} python */
+  const check = (python) => run(python, ['-I', '-c', `import ${modules}`]).then(() => python);
+  return check('/usr/bin/python3').catch(() => check('python3'));
+}

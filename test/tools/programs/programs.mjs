@@ -1,0 +1,208 @@
+// @ts-check
+/**
+ * The programs that tests need, and which tests need them. This is the only place that says so:
+ * the runner installs what it can, and skips the tests of what is still missing.
+ */
+
+import { findChromium } from '../vscode/chromium.mjs';
+import { ensureHost } from '../vscode/install.mjs';
+import { findZooKeeper } from '../zookeeper/install.mjs';
+import { findPython, hasHeader, inShell, onPath } from './find.mjs';
+
+/**
+ * @typedef {object} Program
+ * @property {() => Promise<unknown>} find rejects if the program is missing; may fill the cache
+ * @property {string} [debian] the Debian packages that provide it
+ * @property {string} [hint] how to get it without those packages
+ * @property {readonly string[]} usedBy the ends of paths, without the extension, of tests or their
+ *   helpers. A test file needs the programs of all the helpers that it imports. `path: words`
+ *   stands for the tests of one file that have these words in their full title.
+ */
+
+const SERVERS = 'zookeeper/install';
+const HOST_TESTS = 'host/support/tools';
+
+/** @satisfies {Record<string, Program>} */
+export const PROGRAMS = {
+  Java: {
+    // macOS has a `java` command even without Java.
+    find: inShell('java -version'),
+    debian: 'default-jre-headless',
+    hint: 'set JAVA_HOME',
+    usedBy: [SERVERS, HOST_TESTS, 'tlsFiles'],
+  },
+  JDK: {
+    find: inShell('javac -version'),
+    debian: 'default-jdk-headless',
+    hint: 'set JAVA_HOME',
+    usedBy: [
+      ...['crowd/crowd', 'heapSupport', 'kubernetes/cluster', 'curator.long.test'],
+      ...['cells.test: Guava', 'libraries.test: spymemcached'],
+      ...['configEscaping.test: reaches Java', 'escapedValues.test: java.util'],
+    ],
+  },
+  ZooKeeper: {
+    find: () => findZooKeeper(),
+    // The `zookeeper` package would add a user, shell scripts and a full desktop JRE.
+    debian: 'libzookeeper-java libservlet-api-java libnetty-java libslf4j-java liblog4j1.2-java',
+    hint: 'set ZOOKEEPER_HOME to an Apache release',
+    usedBy: [SERVERS, HOST_TESTS],
+  },
+  'ZooKeeper 3.9': {
+    find: () => findZooKeeper('3.9'),
+    debian: 'libzookeeper-java',
+    hint: 'set ZOOKEEPER_HOME to an Apache 3.9 release',
+    usedBy: ['campaign/lab', 'kubernetes/cluster', 'planServers'],
+  },
+  "Debian's ZooKeeper": {
+    find: inShell('test -r /usr/share/java/zookeeper.jar'),
+    debian: 'libzookeeper-java',
+    usedBy: ['localEnsemble.test: Debian'],
+  },
+  kazoo: {
+    find: () => findPython('kazoo'),
+    debian: 'python3-kazoo',
+    hint: 'pip install kazoo in an active venv',
+    usedBy: ['tools/kazoo', 'crowd/crowd', 'campaign/lab', 'sandboxRecipes.test', HOST_TESTS],
+  },
+  'Chrome or Chromium': {
+    find: () => Promise.resolve().then(findChromium),
+    debian: 'chromium-headless-shell',
+    hint: 'set CHROMIUM_PATH',
+    usedBy: ['vscode/chromium'],
+  },
+  'the oldest VS Code': {
+    find: () => ensureHost('oldest'),
+    usedBy: ['installedWindow.test', 'installedTerminal.long.test'],
+  },
+  'the newest VS Code': { find: () => ensureHost('newest'), usedBy: ['vscode/server'] },
+  HAProxy: {
+    find: onPath('haproxy'),
+    debian: 'haproxy',
+    usedBy: [
+      'placement/haproxy',
+      'campaign/lab',
+      'poolFailover.test',
+      'configConsumers.test: prox',
+    ],
+  },
+  nginx: {
+    find: onPath('nginx'),
+    debian: 'nginx',
+    usedBy: ['placement/nginx', 'poolFailover.test', 'configConsumers.test: prox'],
+  },
+  twemproxy: {
+    find: onPath('nutcracker'),
+    debian: 'nutcracker',
+    usedBy: ['placement/twemproxy', 'configConsumers.test: prox'],
+  },
+  libmemcached: {
+    find: hasHeader('gcc', 'libmemcached-1.0/memcached.h'),
+    debian: 'gcc libc6-dev libmemcached-dev libhashkit-dev',
+    usedBy: ['libmemcached.test'],
+  },
+  librdkafka: {
+    find: hasHeader('gcc', 'librdkafka/rdkafka.h'),
+    debian: 'gcc libc6-dev librdkafka-dev',
+    usedBy: ['kafkaRing.test', 'cells.test: librdkafka'],
+  },
+  'spymemcached and Guava': {
+    find: inShell('cd /usr/share/java && ls spymemcached.jar guava.jar'),
+    debian: 'libspymemcached-java libguava-java',
+    usedBy: ['cells.test: Guava', 'libraries.test: spymemcached'],
+  },
+  'uhashring and kafka-python': {
+    find: () => findPython('uhashring, kafka'),
+    debian: 'python3-uhashring python3-kafka',
+    hint: 'pip install uhashring kafka-python in an active venv',
+    usedBy: ['kafkaRing.test', 'cells.test: kafka-python', 'libraries.test: uhashring'],
+  },
+  Prometheus: {
+    find: onPath('prometheus', 'promtool'),
+    debian: 'prometheus',
+    usedBy: ['tools/prometheus', 'alerts.test', 'configConsumers.test: promtool'],
+  },
+  systemd: {
+    find: onPath('systemd-analyze'),
+    debian: 'systemd',
+    usedBy: ['configConsumers.test: systemd', 'configEscaping.test: systemd'],
+  },
+  OpenSSH: {
+    find: onPath('ssh', 'ssh-keygen', 'sshd'),
+    debian: 'openssh-client openssh-server',
+    usedBy: ['tools/ssh'],
+  },
+  OpenSSL: { find: onPath('openssl'), debian: 'openssl', usedBy: ['tlsFiles'] },
+  'MIT Kerberos': {
+    // The tests compile the `kerberos` module.
+    find: () => onPath('krb5kdc', 'kadmin.local', 'kinit')().then(hasHeader('g++', 'krb5.h')),
+    debian: 'krb5-kdc krb5-admin-server krb5-user g++ libkrb5-dev',
+    usedBy: ['tools/kerberos'],
+  },
+  'GCC with glibc': {
+    find: hasHeader('gcc', 'gnu/libc-version.h'),
+    debian: 'gcc libc6-dev',
+    usedBy: ['zookeeper/preload'],
+  },
+  hexdump: { find: onPath('hexdump'), debian: 'bsdextrautils', usedBy: ['hexdump.test'] },
+  ps: { find: onPath('ps'), debian: 'procps', usedBy: ['tools/ssh', 'pods.test'] },
+  "util-linux's script": {
+    find: inShell('script --version'),
+    debian: 'bsdutils',
+    usedBy: ['integration/terminal'],
+  },
+  zsh: { find: onPath('zsh'), debian: 'zsh', usedBy: ['zkwTerminal.test: zsh'] },
+
+  // Only long tests, benchmarks and pictures need the rest.
+  Octave: {
+    find: inShell('octave-cli --norc --eval "pkg load queueing"'),
+    debian: 'octave octave-queueing',
+    usedBy: ['tools/octave'],
+  },
+  ss: { find: onPath('ss'), debian: 'iproute2', usedBy: ['balance.long.test'] },
+  Wine: { find: onPath('wine', 'wineserver'), debian: 'wine wine64', usedBy: ['tools/wine'] },
+  ClickHouse: {
+    find: onPath('clickhouse-server'),
+    debian: 'clickhouse-server tzdata',
+    usedBy: ['applications/clickHouse'],
+  },
+  Curator: {
+    find: inShell('test -r /usr/share/java/curator-recipes.jar && javac -version'),
+    debian: 'libcurator-recipes-java default-jdk-headless',
+    usedBy: ['curator.long.test', 'restart.long.test', 'apply.long.test', 'pods.long.test'],
+  },
+  Patroni: {
+    find: inShell('command -v patroni && ls /usr/lib/postgresql/*/bin/postgres'),
+    debian: 'patroni python3-kazoo postgresql',
+    usedBy: ['applications/patroni'],
+  },
+  curl: { find: onPath('curl'), debian: 'curl', usedBy: ['applications/solr'] },
+  micromamba: {
+    find: onPath('micromamba'),
+    hint: 'put it on PATH; it installs Solr',
+    usedBy: ['applications/solr'],
+  },
+  containerd: {
+    find: () =>
+      onPath('containerd', 'ctr', 'runc', 'ip')().then(inShell('ls "${CNI:-/usr/lib/cni}/bridge"')),
+    debian: 'containerd runc containernetworking-plugins iproute2',
+    usedBy: ['kubernetes/cluster'],
+  },
+  Kubernetes: {
+    find: () =>
+      onPath('etcd', 'kube-apiserver', 'kubelet', 'kubectl')().then(
+        inShell('unshare --net --mount --pid --fork true'),
+      ),
+    hint: 'see "Real pods" in test/README.md; it needs root',
+    usedBy: ['kubernetes/cluster'],
+  },
+  libssl: {
+    find: hasHeader('gcc', 'openssl/ssl.h'),
+    debian: 'gcc libc6-dev libssl-dev',
+    usedBy: ['bench/model/servers'],
+  },
+  tcpdump: { find: onPath('tcpdump'), debian: 'tcpdump', usedBy: ['load.bench: tcpdump'] },
+  WebP: { find: onPath('img2webp'), debian: 'webp', usedBy: ['pictures/film'] },
+};
+
+/** @typedef {keyof typeof PROGRAMS} ProgramName */

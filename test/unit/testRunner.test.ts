@@ -1,0 +1,73 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { parse } from 'yaml';
+import { listRuns, LONG_PARTS } from '../tools/longParts.mjs';
+import { listNeeds } from '../tools/programs/needs.mjs';
+import { PROGRAMS } from '../tools/programs/programs.mjs';
+import { summarize } from '../tools/summary.mjs';
+
+const FILES = readdirSync('test', { recursive: true, encoding: 'utf8' })
+  .map((path) => `test/${path.replaceAll('\\', '/')}`)
+  .filter((path) => /\.(ts|mjs)$/.test(path) && !path.startsWith('test/output/'));
+
+describe('the table of programs', () => {
+  it('names only files and titles that exist', () => {
+    const stale = Object.values(PROGRAMS)
+      .flatMap(({ usedBy }) => usedBy)
+      .filter((user) => {
+        const [end, title = ''] = user.split(': ');
+        const named = FILES.filter((path) => path.replace(/\.\w+$/, '').endsWith(`/${end}`));
+        return !named.some((path) => readFileSync(path, 'utf8').includes(title));
+      });
+    expect(stale).toEqual([]);
+  });
+
+  it('gives a test the programs of its helpers, and no others', () => {
+    expect(listNeeds('test/integration/rings/nginx.test.ts')).toEqual([
+      { program: 'nginx', title: '' },
+    ]);
+    const needs = listNeeds('test/integration/setup/zkwTerminal.test.ts');
+    expect(needs).toContainEqual({ program: 'Java', title: '' });
+    expect(needs).toContainEqual({ program: 'zsh', title: 'zsh' });
+  });
+});
+
+describe('the summary', () => {
+  const unmet = [['nginx'], ['nginx', 'zsh']];
+  const result = { passed: 3, failed: 0, skipped: 0, unmet, failures: [] };
+  const missing = { zsh: 'get zsh', nginx: 'get nginx' };
+  const outcomes = [{ name: 'integration', result, missing, seconds: 1 }];
+
+  it('counts the tests of each missing program', () => {
+    const { text, failed } = summarize(outcomes, false);
+    expect(text).toContain(
+      '  nginx (2 tests): get nginx\n  zsh (1 test): get zsh\n\n3 passed, 0 failed, 2 skipped',
+    );
+    expect(failed).toBe(0);
+  });
+
+  it('fails those tests in CI', () => {
+    expect(summarize(outcomes, true).text).toMatch(/3 passed, 2 failed$/);
+  });
+});
+
+describe('the parts of the long run', () => {
+  it('hold every unit and integration test once, and none is empty', () => {
+    vi.stubEnv('ZKW_LONG', '1');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const runs = LONG_PARTS.flatMap(listRuns);
+    expect(runs.filter(({ filters }) => filters.length === 0)).toEqual([]);
+    const held = runs.flatMap(({ suite, filters }) =>
+      /^(unit|integration)$/.test(suite.name) ? suite.files(filters) : [],
+    );
+    const all = FILES.filter((path) => /^test\/(unit|integration)\/.*\.test\.ts$/.test(path));
+    expect(held.sort()).toEqual(all.sort());
+  });
+
+  it('all run each night', () => {
+    expect(parse(readFileSync('.github/workflows/nightly.yml', 'utf8'))).toHaveProperty(
+      'jobs.long.strategy.matrix.part',
+      LONG_PARTS,
+    );
+  });
+});
