@@ -72,7 +72,7 @@ export const UI_FEATURES = [
  */
 
 /** Integration tests that depend on the server version, and those that are less likely to. */
-const VERSIONED = /\/(engineOps|engineSecurity|ensembleLive|serverCommands)\./;
+const VERSIONED = /\/(aclRaces|engineOps|engineSecurity|ensembleLive|serverCommands)\./;
 const LESS_VERSIONED =
   /\/(configEnsemble|edit(Delete|Move|Restore|Znodes)|engineFaults|heapTerms|kerberos|linkSecurity|zkw(Writes|Znodes))\./;
 /** Except in long runs, the slowest of those run only against the newer version. */

@@ -5,6 +5,7 @@ import { describeCopyRefusals } from '../../../src/services/znodes/changes/plans
 import { planDelete } from '../../../src/services/znodes/changes/plans/deletePlan';
 import { ZNODES_PER_BATCH } from '../../../src/services/znodes/changes/requestSize';
 import type { ZkClient } from '../../../src/zk/api/client';
+import { readPresence } from '../../../src/zk/api/presence';
 import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, path } from '../engineSupport';
 import { ANN, BOB, LOGIN, parseAcl } from './changeScene';
@@ -55,6 +56,8 @@ const restrict = (at: string, user: string) =>
   other.setAcl(path(at), parseAcl([`${user}:cdrwa`]), -1);
 const exists = async (at: string) =>
   (await other.getChildren(path(at.slice(0, -2)))).names.includes(at.slice(-1));
+/** Newer servers hide even the stat of an unreadable znode, so a change leaves it alone. */
+const isHidden = async (at: string) => (await readPresence(other, path(at))) === 'hidden';
 
 /** Starts a move in steps, and calls `act` once `a` has been copied. */
 async function moveInSteps(act: () => Promise<unknown>) {
@@ -75,8 +78,12 @@ test.each([
 
 test('an undo names a descendant that was deleted without a copy', async () => {
   await other.setAcl(path(`${from}/a`), parseAcl(['world:anyone:cdwa']), -1);
+  const staysHidden = await isHidden(`${from}/a`);
   await editing.apply(planDelete(await editing.scan(from)));
-  expect((await editing.plan()).refused).toEqual([{ path: `${from}/a`, why: 'unjournaled' }]);
+  expect(await isHidden(`${from}/a`)).toBe(staysHidden);
+  expect((await editing.plan()).refused).toEqual(
+    staysHidden ? [] : [{ path: `${from}/a`, why: 'unjournaled' }],
+  );
 });
 
 test('an undo keeps a copy that is restricted while it runs', async () => {
@@ -99,7 +106,10 @@ test('a move keeps a source that is restricted after it was copied, even if repe
 
 test('a repeated move names the source that has become unreadable', async () => {
   await moveInSteps(() => other.setAcl(path(`${from}/a`), parseAcl(['world:anyone:a']), -1));
-  const plan = await planOrThrow(editing, 'move', from, to);
+  const planMove = () => planOrThrow(editing, 'move', from, to);
+  if (await isHidden(`${from}/a`))
+    return expect(planMove()).rejects.toThrow(`children of ${from}/a`);
+  const plan = await planMove();
   const { refused } = listCopyChanges(plan, { from: editing.client, conflicts: 'skip' });
   expect(describeCopyRefusals(plan, refused)).toEqual([`No permission to read ${from}/a.`]);
 });

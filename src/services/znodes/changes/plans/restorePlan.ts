@@ -53,6 +53,8 @@ export async function planRestore(
   const refused = await findUnjournaled(client, record, rateLimiter);
   const traceBack = createRevisionTracer(laterUndos);
   const journaled = new Set(record.beforeImages.map(({ path }) => path));
+  /** The sources of moved znodes that we can no longer read. */
+  const restricted = new Set<ZPath | undefined>();
   let settled = 0;
 
   const planZnode = async (znode: JournaledZnode): Promise<void> => {
@@ -64,6 +66,7 @@ export async function planRestore(
         : found;
     const decision = decideUndo(znode, current, session);
     const dependsOn = findMoveSource(record, path);
+    if (found === 'hidden') restricted.add(dependsOn);
     const discardsCopy = decision.action === 'revert' || decision.action === 'delete';
     if (discardsCopy && dependsOn !== undefined && !journaled.has(dependsOn)) {
       // This move left the source in place. If it is gone now, as after repeating an interrupted
@@ -103,7 +106,7 @@ export async function planRestore(
   const movedAcls = new Map(deleteCandidates.map(({ dependsOn, acl }) => [dependsOn, acl]));
   // A moved znode that was restricted since goes back with that ACL, not with its old, wider one.
   const drafts = creates.flatMap((create) => {
-    const now = movedAcls.get(create.path);
+    const now = restricted.has(create.path) ? HIDDEN_ACL : movedAcls.get(create.path);
     const gain = now && readAccessGain(now, create.sourceAcl ?? HIDDEN_ACL);
     if (!gain || (gain.anonymous | gain.users) === 0) return [create];
     if (!isMasked(now)) return [{ ...create, sourceAcl: now }];
