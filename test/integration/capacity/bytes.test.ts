@@ -16,7 +16,10 @@ const PRE_ALLOC_KIB = 256;
 let server: Awaited<ReturnType<typeof startStandalone>>;
 
 beforeAll(async () => {
-  server = await startStandalone({ extraConfig: { preAllocSize: PRE_ALLOC_KIB } });
+  // Since 3.9, a snapshot ends with 21 more bytes for its last zxid, which the model ignores.
+  server = await startStandalone({
+    extraConfig: { preAllocSize: PRE_ALLOC_KIB, 'serializeLastProcessedZxid.enabled': false },
+  });
 });
 afterAll(() => server.stop());
 afterEach(closeAll);

@@ -41,7 +41,17 @@ const PROXIES: Record<string, Proxy> = {
       onTestFinished(() => backends.close());
     },
     configure: (pool, front) => pool.replace('127.0.0.1:22121', front),
-    command: (file, _, statsPort) => ['nutcracker', '-c', file, '-a', '127.0.0.1', '-s', statsPort],
+    command: (file, _, statsPort) => [
+      'nutcracker',
+      '-o',
+      '/dev/stderr',
+      '-c',
+      file,
+      '-a',
+      '127.0.0.1',
+      '-s',
+      statsPort,
+    ],
     request: (key) => `get ${key}\r\n`,
   },
   HAProxy: {

@@ -6,6 +6,7 @@ import type { ZnodeStat } from '../../../src/domain/znodes/stat';
 import type { CreateMode } from '../../../src/zk/api/client';
 import { ZkError } from '../../../src/zk/api/errors';
 import { effort, seedFrom } from '../../tools/long';
+import { ensureZooKeeper } from '../../tools/zookeeper/install.mjs';
 import { startStandalone } from '../../tools/zookeeper/server.mjs';
 import { closeAll, connected, hasWatches, type Watched } from '../engineSupport';
 import { startTestSandbox, type TestSandbox } from './sandboxSupport';
@@ -99,7 +100,7 @@ const someRead = fc.record({
   path: somePath,
 });
 
-const kinds: { weight: number; arbitrary: fc.Arbitrary<Step> }[] = [
+const kinds: { name: string; weight: number; arbitrary: fc.Arbitrary<Step> }[] = [
   step(8, 'create', someCreate, (args) => (_, c) => c.create(args.path, args.data, args)),
   step(
     4,
@@ -170,9 +171,10 @@ function step<T>(
   name: string,
   args: fc.Arbitrary<T>,
   run: (args: T) => Step['run'],
-): { weight: number; arbitrary: fc.Arbitrary<Step> } {
+): { name: string; weight: number; arbitrary: fc.Arbitrary<Step> } {
   const who = fc.constantFrom<Who[]>(0, 0, 1);
   return {
+    name,
     weight,
     arbitrary: fc.tuple(args, who).map(([value, clientIndex]) => ({
       name: `${name} ${JSON.stringify(value)} by ${clientIndex}`,
@@ -247,7 +249,10 @@ test(`the sandbox responds to random operations like a real server (seed ${SEED}
   let run = 0;
   let steps = 0;
   const succeeded = new Set<string>();
-  const sequence = fc.array(fc.oneof(...kinds), { minLength: 40, maxLength: 80, size: 'max' });
+  // The sandbox keeps one watch mode per path, as 3.8 does. Later releases keep several.
+  const { version } = await ensureZooKeeper();
+  const shared = kinds.filter(({ name }) => version === '3.8' || name !== 'addWatch');
+  const sequence = fc.array(fc.oneof(...shared), { minLength: 40, maxLength: 80, size: 'max' });
   await fc.assert(
     fc.asyncProperty(sequence, async (list) => {
       run++;
@@ -272,5 +277,5 @@ test(`the sandbox responds to random operations like a real server (seed ${SEED}
   expect(steps).toBeGreaterThanOrEqual(RUNS * 40);
   // Make sure that we didn't only compare errors. A few operations may never succeed in a short
   // run.
-  expect(succeeded.size).toBeGreaterThanOrEqual(kinds.length - 4);
+  expect(succeeded.size).toBeGreaterThanOrEqual(shared.length - 4);
 }, 900_000);

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { ConnectReply } from '../../../src/zk/engine/handshake';
 import type { JuteWriter } from '../../../src/zk/wire/juteWriter';
 import { OpCode, Xid } from '../../../src/zk/wire/protocol';
+import { ensureZooKeeper } from '../../tools/zookeeper/install.mjs';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
 import { runZkCli } from '../../tools/zookeeper/zkCli.mjs';
 import { emptyServer } from '../emptyServer';
@@ -175,13 +176,15 @@ test.each(['real', 'sandbox'])(
       w.int(2);
       op(OpCode.delete, '/watched', -1)(w);
     });
+    const { version } = await ensureZooKeeper();
     const received: string[] = [];
     for (;;) {
       const message = (await client.next()) ?? Buffer.alloc(16);
       const { xid, zxid } = headerOf(message);
       if (xid === 2) break;
       const isEvent = xid === Xid.notification;
-      if (isEvent) expect(zxid).toBe(-1n);
+      // Since 3.9, an event carries its zxid. The sandbox follows 3.8.
+      if (isEvent && version === '3.8') expect(zxid).toBe(-1n);
       received.push(
         isEvent ? `${message.readInt32BE(16)} ${message.toString('utf8', 28)}` : `${xid}`,
       );
@@ -247,6 +250,8 @@ function comparable(lines: readonly string[]): { said: string[]; events: string[
     .filter((line) => !/^(Connecting to|WATCHER::)|^.time = /.test(line))
     // Only printed if zkCli is still listening when it exits.
     .filter((line) => !line.includes('state:Closed'))
+    // Only some releases print an event's zxid.
+    .map((line) => line.replace(/ zxid: -?\d+$/, ''))
     .map((line) => line.replace(/0x[0-9a-f]+/g, '0x…').replace(/^\[(.*)\]$/, sorted));
   const isEvent = (line: string): boolean => line.startsWith('WatchedEvent');
   return { said: normal.filter((line) => !isEvent(line)), events: normal.filter(isEvent) };

@@ -43,7 +43,8 @@ export function askTwemproxy(
     await writeFile(file, write(front));
     const [statsPort] = await freePorts(1);
     const stats = ['-a', '127.0.0.1', '-s', String(statsPort)];
-    const command = ['nutcracker', '-v', '3', '-c', file, ...stats];
+    // Debian's build logs to a folder that only root may write to.
+    const command = ['nutcracker', '-o', '/dev/stderr', '-v', '3', '-c', file, ...stats];
     return withDaemon(command, directory, { path: front(pools - 1) }, () =>
       inParallel(8, [...Array(pools).keys()], async (index) => {
         const values = await pipeline({ path: front(index) }, keys, get, /^(\d+|[A-Z]+_.*)\r\nE/gm);

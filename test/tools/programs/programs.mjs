@@ -36,7 +36,7 @@ export const PROGRAMS = {
     debian: 'default-jdk-headless',
     hint: 'set JAVA_HOME',
     usedBy: [
-      ...['crowd/crowd', 'heapSupport', 'kubernetes/cluster', 'curator.long.test'],
+      ...['crowd/crowd', 'heapSupport', 'kubernetes/cluster'],
       ...['cells.test: Guava', 'libraries.test: spymemcached'],
       ...['configEscaping.test: reaches Java', 'escapedValues.test: java.util'],
     ],
@@ -117,6 +117,11 @@ export const PROGRAMS = {
     hint: 'pip install uhashring kafka-python in an active venv',
     usedBy: ['kafkaRing.test', 'cells.test: kafka-python', 'libraries.test: uhashring'],
   },
+  Curator: {
+    find: inShell('test -r /usr/share/java/curator-recipes.jar && javac -version'),
+    debian: 'libcurator-recipes-java default-jdk-headless',
+    usedBy: ['applications/curator'],
+  },
   Prometheus: {
     find: onPath('prometheus', 'promtool'),
     debian: 'prometheus',
@@ -165,11 +170,6 @@ export const PROGRAMS = {
     find: onPath('clickhouse-server'),
     debian: 'clickhouse-server tzdata',
     usedBy: ['applications/clickHouse'],
-  },
-  Curator: {
-    find: inShell('test -r /usr/share/java/curator-recipes.jar && javac -version'),
-    debian: 'libcurator-recipes-java default-jdk-headless',
-    usedBy: ['curator.long.test', 'restart.long.test', 'apply.long.test', 'pods.long.test'],
   },
   Patroni: {
     find: inShell('command -v patroni && ls /usr/lib/postgresql/*/bin/postgres'),

@@ -47,7 +47,10 @@ export async function findZooKeeper(wanted) {
     const jars = (existsSync(lib) ? await readdir(lib) : []).filter((it) => it.endsWith('.jar'));
     const version = findVersion(jars);
     if (!version) throw new Error(`ZOOKEEPER_HOME has no lib/zookeeper-*.jar: ${home}`);
-    const classPathJars = jars.map((jar) => join(lib, jar));
+    // With JLine, zkCli echoes its input, and watch events land in the middle of those lines.
+    const classPathJars = jars
+      .filter((jar) => !jar.startsWith('jline'))
+      .map((jar) => join(lib, jar));
     if (!wanted || wanted === version) return { version, classPathJars };
   }
   await Promise.all(SYSTEM_JARS.map((jar) => access(jar)));
