@@ -1,6 +1,7 @@
 import * as assert from 'node:assert/strict';
 import { basename } from 'node:path';
 import * as vscode from 'vscode';
+import { isLong } from '../tools/long';
 import { connect, definePresets, disconnect, znode } from './support/connections';
 import { startZooKeeper, type ZooKeeper } from './support/tools';
 import { until } from './support/waiting';
@@ -146,6 +147,9 @@ describe('language model tools', () => {
     assert.match(await invokeTool('evaluate_plan', { plan }), /voters/i);
     await assert.rejects(invokeTool('evaluate_plan', { plan: { uses: { sollr: {} } } }), /solr/);
   });
+
+  // Each check watches the servers for ten seconds. runTool.test.ts covers the access levels.
+  if (!isLong) return;
 
   it('checks an ensemble, using only the values that its access level allows', async () => {
     const { kazoo } = zookeeper;

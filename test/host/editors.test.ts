@@ -1,6 +1,7 @@
 import * as assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
 import * as vscode from 'vscode';
+import { effort } from '../tools/long';
 import { connect, definePresets, disconnect, znode } from './support/connections';
 import { getLenses, getLensTitles } from './support/lenses';
 import { startZooKeeper, type ZooKeeper } from './support/tools';
@@ -125,7 +126,7 @@ describe('znodes in editors', () => {
   it('opens JSON up to 1 MiB in full and never treats a preview as JSON', async () => {
     const routes = (count: number) => JSON.stringify(Array(count).fill('/a/route'), null, 1);
     const [medium, huge] = [routes(68_000), routes(100_000)];
-    for (const path of ['/routes.json', '/routes']) {
+    for (const path of effort(['/routes.json'], ['/routes.json', '/routes'])) {
       await zookeeper.kazoo.create(path, medium);
       const document = await open(path);
       assert.ok(document.getText() === medium, 'the whole value is shown');

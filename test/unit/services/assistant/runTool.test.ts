@@ -82,6 +82,19 @@ it('keeps a finding’s remedy apart from the text that quotes the server', asyn
   expect(findings[0]?.detail).not.toContain(step?.text);
 });
 
+it('checks an ensemble with only the values that the access level allows', async () => {
+  for (const at of ['/db', '/db/members']) await create(at);
+  await race.theirs.create(path('/db/initialize'), bytes('1'));
+  const acl = [{ scheme: 'ip', id: '127.0.0.1', permissions: 31 }];
+  await race.theirs.create(path('/db/config'), bytes('{"pause":true}'), { acl });
+  const findRules = async (level: Level): Promise<string[]> => {
+    const text = await call('zookeeper_check_ensemble', {}, level);
+    return (JSON.parse(text) as { findings: { rule: string }[] }).findings.map(({ rule }) => rule);
+  };
+  expect(await findRules('values')).not.toContain('paused');
+  expect(await findRules('protected')).toContain('paused');
+});
+
 it('answers many parallel calls, four at a time', async () => {
   const calls = Array.from({ length: 100 }, () => call('zookeeper_list_znodes', { path: '/' }));
   expect(new Set(await Promise.all(calls)).size).toBe(1);
