@@ -2,6 +2,7 @@ import { copyFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { checkLayout } from './support/layout';
+import { longIt } from './support/long';
 import type { Scene } from './support/scene';
 import type { Workbench } from './support/workbench';
 
@@ -33,14 +34,14 @@ export const chinese = (scene: () => Scene) =>
       await workbench.statusItem('沙盒: 已连接').waitFor();
     });
 
-    it('shows the Sizes page in Chinese', async () => {
+    longIt('shows the Sizes page in Chinese', async () => {
       await workbench.contextMenu(await workbench.rowByPath('沙盒', 'config'), '子树', '显示大小');
       await workbench.webview().getByRole('button', { name: '重新测量' }).waitFor();
       await checkLayout(workbench, 'sizes-zh');
       await workbench.closeEditors();
     });
 
-    it('shows key movement on the ring page without text overflow', async () => {
+    longIt('shows key movement on the ring page without text overflow', async () => {
       await workbench.expand(...SERVICE);
       const providers = await workbench.rowByPath(...SERVICE, 'providers');
       await workbench.contextMenu(providers, '浏览', '显示哈希环');
@@ -58,7 +59,7 @@ export const chinese = (scene: () => Scene) =>
       await checkLayout(workbench, 'health-zh');
     });
 
-    it('shows the plan page in Chinese', async () => {
+    longIt('shows the plan page in Chinese', async () => {
       const name = 'cache.zkplan.json';
       await copyFile(`test/sample/plans/${name}`, join(workbench.workspace, name));
       await workbench.openFile(name);

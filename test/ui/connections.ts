@@ -3,6 +3,7 @@ import type { ZPath } from '../../src/domain/znodes/path';
 import { createNodeClient } from '../../src/zk/engine/nodeClient';
 import { startProxy, type Proxy } from '../tools/zookeeper/proxy.mjs';
 import { Dialog } from './support/dialog';
+import { longIt } from './support/long';
 import type { Pane } from './support/pane';
 import type { Scene } from './support/scene';
 import type { Workbench } from './support/workbench';
@@ -46,7 +47,7 @@ export const connections = (scene: () => Scene) =>
     const startSandbox = () => tree.root.getByRole('button', { name: 'Start Sandbox' });
     const inSandbox = () => tree.childrenOf('Sandbox');
 
-    it('starts with no connections and offers a sandbox', async () => {
+    longIt('starts with no connections and offers a sandbox', async () => {
       expect(await all()).toEqual([]);
       await workbench.page.getByRole('button', { name: 'Add Connection' }).last().waitFor();
       await startSandbox().click();
@@ -64,7 +65,7 @@ export const connections = (scene: () => Scene) =>
       expect(await workbench.userSettings()).not.toContain('andbox');
     });
 
-    it('lets external clients use the sandbox until it is reset or stopped', async () => {
+    longIt('lets external clients use the sandbox until it is reset or stopped', async () => {
       const { quickInput } = workbench;
       const address = async (): Promise<string | undefined> =>
         /sandbox: (127\.0\.0\.1:\d+)/.exec(await workbench.log())?.[1];
@@ -85,7 +86,7 @@ export const connections = (scene: () => Scene) =>
       await startSandbox().waitFor();
     });
 
-    it('starts the sandbox from any walkthrough step', async () => {
+    longIt('starts the sandbox from any walkthrough step', async () => {
       const { page } = workbench;
       await tree.root.getByText('Take the tour', { exact: true }).click();
       const steps = page.locator('.getting-started-step');
@@ -98,7 +99,7 @@ export const connections = (scene: () => Scene) =>
       await workbench.tab('Ring of com.example.OrderService').waitFor();
     });
 
-    it('finds the uneven clients of the sandbox, and rebalances them', async () => {
+    longIt('finds the uneven clients of the sandbox, and rebalances them', async () => {
       const { page } = workbench;
       const follow = async (step: string, name: string): Promise<void> => {
         await page.locator('.tab', { hasText: 'Walkthrough' }).click();
@@ -125,7 +126,7 @@ export const connections = (scene: () => Scene) =>
       await startSandbox().waitFor();
     });
 
-    it('reports a wrong address at once', async () => {
+    longIt('reports a wrong address at once', async () => {
       const { page, quickInput } = workbench;
       await workbench.run('ZooKeeper: Add Connection…');
       await answer('Server addresses', 'localhost:port');
@@ -177,7 +178,7 @@ export const connections = (scene: () => Scene) =>
       }
     });
 
-    it('summarizes multiple connections in the status bar', async () => {
+    longIt('summarizes multiple connections in the status bar', async () => {
       const { quickInput } = workbench;
       await workbench.statusItem('2 connections').click();
       await quickInput.title('ZooKeeper Connections');
@@ -215,7 +216,7 @@ export const connections = (scene: () => Scene) =>
       await expect.poll(stateOf('Bob')).toMatch(/^read-only · connected to/); // the saved password was not deleted
     });
 
-    it('groups connections in folders and colors them', async () => {
+    longIt('groups connections in folders and colors them', async () => {
       const { quickInput } = workbench;
       await workbench.contextMenu(tree.row('Bob'), 'Edit Connection…');
       await quickInput.pick('Access');

@@ -68,13 +68,13 @@ describe('the development build on the newest VS Code', () => {
 
   rings(() => scene);
   documents(() => guarded);
-  valueTasks(() => scene);
+  if (isLong) valueTasks(() => scene);
   production(
     () => guarded,
     () => scene,
   );
   editing(() => scene);
-  ringControls(() => scene);
+  if (isLong) ringControls(() => scene);
   tree(
     () => scene,
     () => link,
@@ -83,10 +83,12 @@ describe('the development build on the newest VS Code', () => {
     () => scene,
     () => link,
   );
-  rows(
-    () => scene,
-    () => guarded,
-  );
+  if (isLong) {
+    rows(
+      () => scene,
+      () => guarded,
+    );
+  }
   diagnosis(() => scene);
   restored(() => scene);
   if (isLong) localResize(() => scene);

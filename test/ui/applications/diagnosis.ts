@@ -4,6 +4,7 @@ import { gunzipSync } from 'node:zlib';
 import type { Locator } from 'playwright-core';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { unpackDataFolder } from '../../tools/dataFolders';
+import { longIt } from '../support/long';
 import { TOOLTIPS, type Pane } from '../support/pane';
 import { connect, disconnect, type Scene } from '../support/scene';
 import type { Workbench } from '../support/workbench';
@@ -58,7 +59,7 @@ export const diagnosis = (scene: () => Scene) =>
       await workbench.quickInput.accept();
     };
 
-    it('explains the open log without a connection, and links to its lines', async () => {
+    longIt('explains the open log without a connection, and links to its lines', async () => {
       const { page, quickInput } = workbench;
       const fixture = join(import.meta.dirname, '../../fixtures/logs/empty-epoch-file.log.gz');
       const log = gunzipSync(await readFile(fixture)).toString();
@@ -131,7 +132,7 @@ export const diagnosis = (scene: () => Scene) =>
       await workbench.row('Sandbox').waitFor({ state: 'detached' });
     });
 
-    it('marks a collapsed application when it breaks, and unmarks it when it is repaired', async () => {
+    longIt('marks a collapsed application when it breaks, until it is repaired', async () => {
       const { kazoo } = scene();
       await kazoo.create('/a-db/members', '', { makepath: true });
       await kazoo.create('/a-db/initialize', '7001');
@@ -150,7 +151,7 @@ export const diagnosis = (scene: () => Scene) =>
       await expect.poll(() => badge('Local', 'a-db')).toBe('');
     });
 
-    it('finds the znodes of a pasted session ID', async () => {
+    longIt('finds the znodes of a pasted session ID', async () => {
       const tooltip = await tree
         .expand('Local', 'a-db')
         .then(async () => tree.tooltip(await tree.rowByPath('Local', 'a-db', 'leader')));
@@ -162,7 +163,7 @@ export const diagnosis = (scene: () => Scene) =>
       await tree.row('a-db').waitFor({ state: 'detached' });
     });
 
-    it("shows HBase's protobuf with field names", async () => {
+    longIt("shows HBase's protobuf with field names", async () => {
       await scene().kazoo.create('/a-hbase/master', HBASE_MASTER, { makepath: true });
       await tree.expand('Local', 'a-hbase');
       await tree.click('Local', 'a-hbase', 'master');
@@ -175,7 +176,7 @@ export const diagnosis = (scene: () => Scene) =>
       await disconnect(workbench);
     });
 
-    it('explains an error in a past state', async () => {
+    longIt('explains an error in a past state', async () => {
       const { page, quickInput } = workbench;
       const data = unpackDataFolder('incidents/clickhouse');
       const copy = join(workbench.workspace, 'version-2');

@@ -2,9 +2,9 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { titleOf } from '../../../src/domain/capacity/report/inputs/uses';
-import { isLong } from '../../tools/long';
 import { freePorts } from '../../tools/zookeeper/ports.mjs';
 import { Dialog } from '../support/dialog';
+import { longIt } from '../support/long';
 import { disconnectAll, type Scene } from '../support/scene';
 import { unfold } from '../support/sections';
 import type { Workbench } from '../support/workbench';
@@ -70,7 +70,7 @@ export const plans = (scene: () => Pick<Scene, 'workbench'>) =>
         .waitFor();
     });
 
-    it('generates config files by keyboard and reverts them all with one undo', async () => {
+    longIt('generates config files by keyboard and reverts them all with one undo', async () => {
       const { quickInput, page } = workbench;
       const own = '# ours\nssl.clientAuth=want\n';
       await rm(file('queue.zkconfig'), { recursive: true });
@@ -110,7 +110,7 @@ export const plans = (scene: () => Pick<Scene, 'workbench'>) =>
       await expect.poll(() => text('queue.zkconfig/zoo.cfg')).toBe(own);
     });
 
-    it('generates a local ensemble, starts it, and connects to it', async () => {
+    longIt('generates a local ensemble, starts it, and connects to it', async () => {
       const { quickInput } = workbench;
       const ensemble = { voters: 1, survivesZoneLoss: false, outageGoalMinutesPerYear: 100_000 };
       await writeFile(file('trial.zkplan.json'), JSON.stringify({ version: 2, ensemble }));
@@ -144,7 +144,7 @@ export const plans = (scene: () => Pick<Scene, 'workbench'>) =>
       await workbench.notifications.hide();
     });
 
-    it('writes config files for a connected ensemble in four steps', async () => {
+    longIt('writes config files for a connected ensemble in four steps', async () => {
       await workbench.closeEditors();
       await workbench.inlineAction(workbench.row('Local ensemble'), 'Show Health');
       await workbench.webview().getByText('Limits and plan').click();
@@ -167,9 +167,9 @@ export const plans = (scene: () => Pick<Scene, 'workbench'>) =>
       await workbench.tab('Local ensemble Health').click();
       await workbench.webview().getByText('compared with local-ensemble.zkplan.json').waitFor();
       await workbench.tab('local-ensemble.zkplan.json').click();
-    }, 90_000);
+    });
 
-    it('asks before a load test on the real servers', async () => {
+    longIt('asks before a load test on the real servers', async () => {
       await button('Load Test…').click();
       const dialog = await Dialog.find(workbench.page);
       expect(await dialog.text()).toContain('Local ensemble');
@@ -177,18 +177,16 @@ export const plans = (scene: () => Pick<Scene, 'workbench'>) =>
     });
 
     // The load test keeps both cores busy for 20 seconds. zkwLoad.test.ts runs a shorter one.
-    if (isLong) {
-      it('replaces the assumed throughput after a load test on the real servers', async () => {
-        const assumed = workbench.webview().getByText('Throughput is that of a typical server');
-        await unfold(workbench, 'results');
-        await assumed.waitFor();
-        await button('Load Test…').click();
-        await (await Dialog.find(workbench.page)).press('Start Load Test');
-        await expect
-          .poll(() => text('local-ensemble.zkplan.json'), { timeout: 80_000, interval: 500 })
-          .toContain('"measuredWritesPerSecond"');
-        await assumed.waitFor({ state: 'detached' });
-        await workbench.notifications.clear();
-      }, 120_000);
-    }
+    longIt('replaces the assumed throughput after a load test on the real servers', async () => {
+      const assumed = workbench.webview().getByText('Throughput is that of a typical server');
+      await unfold(workbench, 'results');
+      await assumed.waitFor();
+      await button('Load Test…').click();
+      await (await Dialog.find(workbench.page)).press('Start Load Test');
+      await expect
+        .poll(() => text('local-ensemble.zkplan.json'), { timeout: 80_000, interval: 500 })
+        .toContain('"measuredWritesPerSecond"');
+      await assumed.waitFor({ state: 'detached' });
+      await workbench.notifications.clear();
+    });
   });

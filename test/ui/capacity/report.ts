@@ -1,9 +1,9 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { isLong } from '../../tools/long';
 import { accessibilityProblems, COLOR_RULES } from '../support/accessibility';
 import { checkLayout, measureFirstScreen } from '../support/layout';
+import { longIt } from '../support/long';
 import type { Scene } from '../support/scene';
 import { normalizeText } from '../support/text';
 import { OTHER_THEMES } from '../support/themes';
@@ -81,7 +81,7 @@ export const planReport = (scene: () => Pick<Scene, 'workbench'>) =>
       await page().locator('.refused').waitFor({ state: 'detached' });
     });
 
-    it('unfolds the pool’s inputs to focus one that is added', async () => {
+    longIt('unfolds the pool’s inputs to focus one that is added', async () => {
       await page().getByRole('combobox', { name: 'Add…' }).selectOption('pool.serverFailures');
       await page().locator('[name="pool.serverFailures"]:focus').waitFor();
       await workbench.page.locator('.tab.dirty').waitFor();
@@ -89,7 +89,7 @@ export const planReport = (scene: () => Pick<Scene, 'workbench'>) =>
       await workbench.page.locator('.tab.dirty').waitFor({ state: 'detached' });
     });
 
-    it('reads the curve by keyboard, and links a result to its model', async () => {
+    longIt('reads the curve by keyboard, and links a result to its model', async () => {
       await section('results').click();
       const outage = page().getByRole('button', { name: 'Downtime per year', exact: true });
       const curve = page().getByRole('slider', { name: /^Pool response time/ });
@@ -115,7 +115,7 @@ export const planReport = (scene: () => Pick<Scene, 'workbench'>) =>
       await outage.waitFor(); // its section is still open in the reloaded page
     });
 
-    it('updates when the file changes, explains an infeasible plan, and focuses the input to fix', async () => {
+    longIt('follows the file, explains an infeasible plan, and focuses its cause', async () => {
       const file = join(workbench.workspace, PLAN);
       await writeFile(
         file,
@@ -124,7 +124,7 @@ export const planReport = (scene: () => Pick<Scene, 'workbench'>) =>
       await page().getByText('No plan meets these inputs').waitFor();
       await expect.poll(() => text('.findings')).toContain('Put a voter in a third zone');
       expect(await page().getByRole('button').first().innerText()).toBe('Apply');
-      if (isLong) await checkLayout(workbench, 'plan-impossible');
+      await checkLayout(workbench, 'plan-impossible');
       await page().getByRole('button', { name: 'Change Zones' }).click();
       const focused = () => page().locator('input:focus').inputValue();
       await expect.poll(focused).toBe('2');
@@ -160,7 +160,7 @@ export const planReport = (scene: () => Pick<Scene, 'workbench'>) =>
       await workbench.page.mouse.move(10, 10);
     });
 
-    it('renders every section without overlaps or accessibility violations', async () => {
+    longIt('renders every section without overlaps or accessibility violations', async () => {
       const closed = page().locator('details:not([open]) > summary');
       const unfilled = page().locator('details[open]:not(:has(> .content))');
       while ((await closed.count()) > 0) {
@@ -175,7 +175,7 @@ export const planReport = (scene: () => Pick<Scene, 'workbench'>) =>
       }
     });
 
-    it('answers in few words, checks a machine from its tile, and focuses an added input', async () => {
+    longIt('is brief, checks a machine from its tile, and focuses an added input', async () => {
       const solr = { nodes: 24, collections: 400, shards: 4, replicas: 2 };
       const plan = { version: 2, uses: { solr }, ensemble: { zones: 3, growthPerYear: 0.3 } };
       await workbench.closeEditors();
@@ -183,7 +183,7 @@ export const planReport = (scene: () => Pick<Scene, 'workbench'>) =>
       await workbench.openFile('search.zkplan.json');
       await page().getByText('SolrCloud', { exact: true }).first().waitFor();
       expect((await measureFirstScreen(workbench)).words).toBeLessThanOrEqual(170);
-      if (isLong) await checkLayout(workbench, 'plan');
+      await checkLayout(workbench, 'plan');
       await page().getByRole('button', { name: 'Enter yours: Memory' }).click();
       const memory = page().locator('[name="ensemble.memoryBytes"]:focus');
       expect(await memory.inputValue()).toBe('4 GiB');
@@ -199,7 +199,7 @@ export const planReport = (scene: () => Pick<Scene, 'workbench'>) =>
         .getByRole('button', { name: /^Apply(?! Plan)/ })
         .waitFor();
       await page().locator('[name="ensemble.writeGoalMs"]:focus').waitFor();
-      if (isLong) await checkLayout(workbench, 'plan-missed');
+      await checkLayout(workbench, 'plan-missed');
       await workbench.page.locator('.tab.dirty').waitFor();
       await workbench.run('File: Revert File');
       await workbench.page.locator('.tab.dirty').waitFor({ state: 'detached' });

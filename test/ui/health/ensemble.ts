@@ -3,10 +3,12 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bytes, closeAll, connected, reconfigure } from '../../integration/engineSupport';
 import { startKazoo, type Kazoo } from '../../tools/kazoo.mjs';
+import { isLong } from '../../tools/long';
 import { freePorts } from '../../tools/zookeeper/ports.mjs';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import { planReport } from '../capacity/report';
 import { accessibilityProblems } from '../support/accessibility';
+import { longIt } from '../support/long';
 import { connect, isSelected, local, type Scene } from '../support/scene';
 import { unfold } from '../support/sections';
 import { normalizeText } from '../support/text';
@@ -37,10 +39,10 @@ export const ensembles = (scene: () => Scene) =>
       await kazoo.create('/load');
       ({ workbench } = scene());
       await workbench.closeEditors();
-      if (isSelected('subtrees')) {
+      if (isLong && isSelected('subtrees')) {
         await workbench.contextMenu(workbench.row('Sandbox'), 'Stop Sandbox');
       }
-      if (isSelected('history')) await rm(join(workbench.workspace, 'all.zkplan.json'));
+      if (isLong && isSelected('history')) await rm(join(workbench.workspace, 'all.zkplan.json'));
       for (const name of isSelected('connections') ? ['Local', 'Bob'] : []) {
         await workbench.contextMenu(workbench.row(name), 'Remove Connection…');
         await workbench.modal.getByRole('button', { name: 'Remove' }).click();
@@ -72,7 +74,7 @@ export const ensembles = (scene: () => Scene) =>
         .toEqual(['follower', 'follower', 'leader']);
     });
 
-    it('runs an admin command on the server of a row', async () => {
+    longIt('runs an admin command on the server of a row', async () => {
       await server(2).getByRole('button', { name: 'Run Admin Command…' }).click();
       await workbench.quickInput.title('Run Admin Command');
       await workbench.quickInput.pick('conf');
@@ -104,7 +106,7 @@ export const ensembles = (scene: () => Scene) =>
       await expect.poll(() => selected.innerText()).toContain('member-2');
     });
 
-    it('finds the session that owns an ephemeral znode', async () => {
+    longIt('finds the session that owns an ephemeral znode', async () => {
       await workbench.sideBar.click('Local', 'member');
       await workbench.page.locator('.codelens-decoration a', { hasText: 'Ephemeral' }).click();
       await workbench.quickInput.title('Owner of /member');
@@ -118,7 +120,7 @@ export const ensembles = (scene: () => Scene) =>
       await workbench.closeEditors();
     });
 
-    it('queries a discovered server on another host only when the user asks', async () => {
+    longIt('queries a discovered server on another host only when the user asks', async () => {
       // 0.0.0.0 also reaches this machine, but unlike the other servers' addresses it is not
       // loopback.
       const [quorumPort, electionPort, port] = await freePorts(3);

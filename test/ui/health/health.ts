@@ -1,10 +1,10 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { isLong } from '../../tools/long';
 import type { ZkEnsemble } from '../../tools/zookeeper/zkEnsemble.mjs';
 import { accessibilityProblems, COLOR_RULES } from '../support/accessibility';
 import { checkLayout, measureFirstScreen } from '../support/layout';
+import { longIt } from '../support/long';
 import type { Scene } from '../support/scene';
 import { unfold } from '../support/sections';
 import { normalizeText } from '../support/text';
@@ -72,7 +72,7 @@ export const healthPage = (scene: () => HealthScene) =>
       await finding('large-value').waitFor({ state: 'detached' });
     });
 
-    it('diagnoses an application, with one command per table', async () => {
+    longIt('diagnoses an application, with one command per table', async () => {
       const { kazoo } = scene();
       const created: string[] = [];
       const create = async (path: string, value = ''): Promise<void> => {
@@ -113,7 +113,7 @@ export const healthPage = (scene: () => HealthScene) =>
       await expect.poll(() => inactive.count()).toBe(0);
     });
 
-    it('shows one row per rule, with readable links, and stays short', async () => {
+    longIt('shows one row per rule, with readable links, and stays short', async () => {
       const { kazoo } = scene();
       const folder = '/dubbo/shop.Cart/providers';
       const urls = [1, 2, 3, 4].map(
@@ -140,13 +140,13 @@ export const healthPage = (scene: () => HealthScene) =>
       await row.getByRole('button', { name: `${folder}/dubbo://10.0.0.4:20880` }).waitFor();
       for (const shared of ['not ephemeral', 'dubbo.provider.dynamic=true'])
         expect(await row.getByText(shared).count()).toBe(1);
-      if (isLong) await checkLayout(workbench, 'health-crowded');
+      await checkLayout(workbench, 'health-crowded');
       for (const path of ['/large', ...paths.toReversed()]) await kazoo.delete(path);
       await button('Scan Znodes').click();
       await row.waitFor({ state: 'detached' });
     });
 
-    it('charts the metrics as samples arrive, and hides charts without data', async () => {
+    longIt('charts the metrics as samples arrive, and hides charts without data', async () => {
       const { kazoo } = scene();
       const values = (chart: string) => text(`[data-chart="${chart}"] .values`);
       await unfold(workbench, 'charts');
@@ -164,7 +164,7 @@ export const healthPage = (scene: () => HealthScene) =>
       expect(await page().locator('[data-chart="elections"]').isVisible()).toBe(false);
     });
 
-    it('moves the crosshair between samples by keyboard', async () => {
+    longIt('moves the crosshair between samples by keyboard', async () => {
       const chart = page().getByRole('slider', { name: /^Connections/ });
       const crosshairs = () => charts().locator('.hair:not(.hidden)').count();
       await chart.focus();
@@ -176,7 +176,7 @@ export const healthPage = (scene: () => HealthScene) =>
       await expect.poll(crosshairs).toBe(0);
     });
 
-    it('checks the ensemble against a plan, updates the plan, and follows its changes', async () => {
+    longIt('checks the ensemble against a plan, updates it, and follows its changes', async () => {
       const file = join(workbench.workspace, PLAN);
       const plan = JSON.stringify({ version: 2, ensemble: { voters: 5 } });
       await writeFile(file, plan);
@@ -205,7 +205,7 @@ export const healthPage = (scene: () => HealthScene) =>
       await expect.poll(() => text('.verdict')).not.toContain(PLAN);
     });
 
-    it('exports the collected samples as CSV', async () => {
+    longIt('exports the collected samples as CSV', async () => {
       const file = join(workbench.workspace, 'samples.csv');
       await button('Export CSV…').click();
       await workbench.quickInput.title('Export Samples');
@@ -218,7 +218,7 @@ export const healthPage = (scene: () => HealthScene) =>
       await workbench.notifications.clear();
     });
 
-    it('shows the new leader when the leader is killed', async () => {
+    longIt('shows the new leader when the leader is killed', async () => {
       const { ensemble } = scene();
       await (await ensemble.leader()).kill();
       const { id } = await ensemble.leader();
@@ -232,7 +232,7 @@ export const healthPage = (scene: () => HealthScene) =>
       expect(await finding('quorum-lost').count()).toBe(0);
     });
 
-    it('names a lost quorum on a page that is opened afterward', async () => {
+    longIt('names a lost quorum on a page that is opened afterward', async () => {
       await (await scene().ensemble.leader()).kill();
       await finding('quorum-lost').waitFor();
       await workbench.closeEditors();
@@ -242,10 +242,10 @@ export const healthPage = (scene: () => HealthScene) =>
         .poll(() => text('[data-tile="quorum"]'))
         .toMatch(/^Quorum Lost writes are not possible/);
       expect((await measureFirstScreen(workbench)).words).toBeLessThanOrEqual(120);
-      if (isLong) await checkLayout(workbench, 'health-broken');
+      await checkLayout(workbench, 'health-broken');
     });
 
-    it('renders without accessibility violations', async () => {
+    longIt('renders without accessibility violations', async () => {
       await unfold(
         workbench,
         'zookeeper/quorum-lost',
@@ -266,7 +266,7 @@ export const healthPage = (scene: () => HealthScene) =>
       });
     }
 
-    it('has no overlapping or clipped text when unfolded', async () => {
+    longIt('has no overlapping or clipped text when unfolded', async () => {
       await checkLayout(workbench, 'health-unfolded');
       await workbench.page.setViewportSize({ width: 1500, height: 900 });
       await workbench.closeEditors();

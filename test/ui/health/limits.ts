@@ -3,6 +3,7 @@ import { isLong } from '../../tools/long';
 import { CREDENTIALS, DAY_MS, pastTimes, startPrometheus } from '../../tools/prometheus';
 import { accessibilityProblems } from '../support/accessibility';
 import { checkLayout } from '../support/layout';
+import { longIt } from '../support/long';
 import { disconnect, type Scene } from '../support/scene';
 import { unfold } from '../support/sections';
 import { normalizeText } from '../support/text';
@@ -108,7 +109,7 @@ export const limits = (scene: () => Scene) =>
       if (isLong) await checkLayout(workbench, 'health-limits');
     });
 
-    it('charts a month', async () => {
+    longIt('charts a month', async () => {
       await unfold(workbench, 'charts');
       await page().getByRole('combobox', { name: 'Time range' }).selectOption({ label: '30 days' });
       await expect.poll(() => text('.charts [role="status"]')).toContain('the peak of every 2 h');
@@ -116,7 +117,7 @@ export const limits = (scene: () => Scene) =>
       await expect.poll(() => text('[data-chart="znodes"] .values')).toMatch(/^5\d\d$/);
     });
 
-    it('keeps showing the live data when Prometheus is down', async () => {
+    longIt('keeps showing the live data when Prometheus is down', async () => {
       await prometheus.stop();
       await workbench.closeEditors();
       await workbench.inlineAction(workbench.row(NAME), 'Show Health');

@@ -6,11 +6,11 @@ import {
 } from '../../integration/operations/balanceSupport';
 import { type Crowd, startCrowd } from '../../tools/crowd/crowd';
 import { startSsStandIn } from '../../tools/crowd/ssStandIn';
-import { isLong } from '../../tools/long';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import type { ZkEnsemble } from '../../tools/zookeeper/zkEnsemble.mjs';
 import { accessibilityProblems } from '../support/accessibility';
 import { checkLayout, measureFirstScreen } from '../support/layout';
+import { longIt } from '../support/long';
 import { connect, disconnect, local, type Scene } from '../support/scene';
 import { unfold } from '../support/sections';
 import { normalizeText } from '../support/text';
@@ -59,7 +59,7 @@ export const balance = (scene: () => Scene) =>
     const text = async (selector: string): Promise<string> =>
       normalizeText(await page().locator(selector).innerText()).replace(/\s+/g, ' ');
 
-    it('says on a short first screen that the clients are uneven', async () => {
+    longIt('says on a short first screen that the clients are uneven', async () => {
       await expect
         .poll(() => text('[data-tile="clients"]'))
         .toMatch(/^Clients [01] \/ \d+ \/ \d+ uneven$/);
@@ -68,7 +68,7 @@ export const balance = (scene: () => Scene) =>
       await checkLayout(workbench, 'health');
     });
 
-    it('names the busiest client by its znode, and counts its watches on request', async () => {
+    longIt('names the busiest client by its znode, and counts its watches on request', async () => {
       const id = `0x${(await crowd.sessions())[1]?.id.toString(16)}`;
       await unfold(workbench, 'top');
       await button('Show Znodes').click();
@@ -83,7 +83,7 @@ export const balance = (scene: () => Scene) =>
       await expect.poll(() => text('table[aria-label="Session"]')).toContain(`${id} 127.0.0.1 30`);
     });
 
-    it('says whether a restart is safe, and where the clients would go', async () => {
+    longIt('says whether a restart is safe, and where the clients would go', async () => {
       await unfold(workbench, 'balance');
       const scenario = page().getByRole('combobox', { name: 'Is it safe to restart?' });
       await scenario.selectOption({ label: 'Restart server 1' });
@@ -98,7 +98,7 @@ export const balance = (scene: () => Scene) =>
         .poll(() => text('table[aria-label="Clients by server"]'))
         .toMatch(/Server 1 follower [01] 0 \d+ ± \d+ unknown/);
       await expect.poll(() => accessibilityProblems(workbench)).toEqual([]);
-      if (isLong) await checkLayout(workbench, 'health-balance');
+      await checkLayout(workbench, 'health-balance');
       await scenario.selectOption({ index: 0 });
     });
 

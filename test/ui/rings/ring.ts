@@ -12,6 +12,7 @@ import type { ZPath } from '../../../src/domain/znodes/path';
 import type { Kazoo } from '../../tools/kazoo.mjs';
 import { pressShortcut } from '../support/keyboard';
 import { layoutProblems } from '../support/layout';
+import { longIt } from '../support/long';
 import type { Scene } from '../support/scene';
 import { normalizeText } from '../support/text';
 import type { Workbench } from '../support/workbench';
@@ -134,7 +135,7 @@ export const rings = (scene: () => Scene) =>
         .toMatch(/10\.0\.0\.1:20880 left, \d.*% of the hash space moved/);
     });
 
-    it('routes a document id to its Solr shard and leader, and follows a split', async () => {
+    longIt('routes a document id to its Solr shard and leader, and follows a split', async () => {
       const { kazoo } = scene();
       const books = '/search/collections/books';
       const state = (ranges: Record<string, string>): string => {
@@ -187,7 +188,7 @@ export const rings = (scene: () => Scene) =>
       await expect.poll(() => layoutProblems(workbench)).toEqual([]);
     });
 
-    it("opens from a file and shows each server's key count and utilization", async () => {
+    longIt("opens from a file and shows each server's key count and utilization", async () => {
       await workbench.openFile(TEXTBOOK);
       await expect.poll(names).toEqual(textbook.map(({ address }) => address));
       const placement = buildPlacement('twemproxy-ketama', textbook);
@@ -203,7 +204,7 @@ export const rings = (scene: () => Scene) =>
       }
     });
 
-    it('stores a what-if change as an undoable edit to the ring file', async () => {
+    longIt('stores a what-if change as an undoable edit to the ring file', async () => {
       await tryWithout('localhost:2183').click();
       await expect.poll(result).toContain('% of 100 keys move');
       await expect.poll(() => isDirty(TEXTBOOK)).toBe(true);
@@ -216,7 +217,7 @@ export const rings = (scene: () => Scene) =>
       await tryWithout('localhost:2183').waitFor();
     });
 
-    it('exports the owner of every key as CSV', async () => {
+    longIt('exports the owner of every key as CSV', async () => {
       await page().getByRole('button', { name: 'Export…' }).click();
       await workbench.quickInput.title('Export Ring');
       await workbench.quickInput.pick('Placement');
@@ -229,7 +230,7 @@ export const rings = (scene: () => Scene) =>
       await expect.poll(text).toBe(['key,server,replicas', ...rows, ''].join('\n'));
     });
 
-    it("exports the ring as SVG in the servers' colors", async () => {
+    longIt("exports the ring as SVG in the servers' colors", async () => {
       await page().getByRole('button', { name: 'Export…' }).click();
       await workbench.quickInput.title('Export Ring');
       await workbench.quickInput.pick('SVG image');
@@ -243,7 +244,7 @@ export const rings = (scene: () => Scene) =>
         expect((await text()).split(`fill="${color}"`).length).toBeGreaterThan(2);
     });
 
-    it('updates when the file changes, and reports invalid JSON without overwriting it', async () => {
+    longIt('follows the file, and reports invalid JSON without overwriting it', async () => {
       await pressShortcut(workbench.page, 'Control+s');
       await expect.poll(() => isDirty(TEXTBOOK)).toBe(false);
       // A tab loses its dirty marker before the save completes.
@@ -273,7 +274,7 @@ export const rings = (scene: () => Scene) =>
     });
 
     for (const preset of ['twemproxy-ketama', 'haproxy-consistent', 'envoy-maglev', 'rendezvous']) {
-      it(`ends the magnifier's arrow at the key's owner, also in a what-if: ${preset}`, async () => {
+      longIt(`ends the arrow at the key's owner, also in a what-if: ${preset}`, async () => {
         const servers = [1, 2, 3, 4, 5].map((i) => ({ address: `10.0.0.${i}:${8000 + i}` }));
         const name = `${preset}.zkring.json`;
         const options = preset === 'twemproxy-ketama' ? { hash: 'md5' } : {};
@@ -304,7 +305,7 @@ export const rings = (scene: () => Scene) =>
       });
     }
 
-    it('refuses a key file that is a symlink out of the workspace folder', async () => {
+    longIt('refuses a key file that is a symlink out of the workspace folder', async () => {
       await writeFile(file('../keys.txt'), 'secret-1\nsecret-2\n');
       await symlink(file('../keys.txt'), file('away.txt'));
       await writeFile(
@@ -319,7 +320,7 @@ export const rings = (scene: () => Scene) =>
       expect(await page().getByText('secret-1').count()).toBe(0);
     });
 
-    it('creates a ring from a typed list, saves it, and reopens it unchanged', async () => {
+    longIt('creates a ring from a typed list, saves it, and reopens it unchanged', async () => {
       await workbench.run('ZooKeeper: Show Hash Ring (Consistent Hashing, Key Placement)…');
       await workbench.quickInput.title('Show Hash Ring');
       await workbench.quickInput.pick('Typed List');

@@ -2,7 +2,6 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { Kazoo } from '../../tools/kazoo.mjs';
-import { isLong } from '../../tools/long';
 import { accessibilityProblems, COLOR_RULES } from '../support/accessibility';
 import { checkLayout, measureFirstScreen } from '../support/layout';
 import { connect, type Scene } from '../support/scene';
@@ -347,23 +346,21 @@ export const ringControls = (scene: () => Scene) =>
       await checkLayout(workbench, 'ring-unfolded');
     });
 
-    if (isLong) {
-      it('fits 1,000 servers with long names, and an error above them', async () => {
-        const servers = Array.from({ length: 1_000 }, (_, i) => ({
-          address: `session-cache-with-a-long-name-${i}.region-${i % 7}.example.com:11211`,
-        }));
-        const file = join(workbench.workspace, 'crowded.zkring.json');
-        await writeFile(file, JSON.stringify({ members: { servers } }));
-        await workbench.closeEditors();
-        await workbench.openFile('crowded.zkring.json');
-        await page().locator('table.servers[aria-rowcount="1001"]').waitFor();
-        await page().locator('#key').fill('a-long-key:'.repeat(20));
-        await page().locator('#stage .center', { hasText: 'a-long' }).waitFor();
-        expect(await page().locator('table.servers tr').count()).toBeLessThan(40);
-        await checkLayout(workbench, 'ring-crowded');
-        await writeFile(file, '{ "members": [');
-        await page().getByText('This is not valid JSON').waitFor();
-        await checkLayout(workbench, 'ring-broken');
-      });
-    }
+    it('fits 1,000 servers with long names, and an error above them', async () => {
+      const servers = Array.from({ length: 1_000 }, (_, i) => ({
+        address: `session-cache-with-a-long-name-${i}.region-${i % 7}.example.com:11211`,
+      }));
+      const file = join(workbench.workspace, 'crowded.zkring.json');
+      await writeFile(file, JSON.stringify({ members: { servers } }));
+      await workbench.closeEditors();
+      await workbench.openFile('crowded.zkring.json');
+      await page().locator('table.servers[aria-rowcount="1001"]').waitFor();
+      await page().locator('#key').fill('a-long-key:'.repeat(20));
+      await page().locator('#stage .center', { hasText: 'a-long' }).waitFor();
+      expect(await page().locator('table.servers tr').count()).toBeLessThan(40);
+      await checkLayout(workbench, 'ring-crowded');
+      await writeFile(file, '{ "members": [');
+      await page().getByText('This is not valid JSON').waitFor();
+      await checkLayout(workbench, 'ring-broken');
+    });
   });

@@ -3,6 +3,7 @@ import type { Kazoo } from '../../tools/kazoo.mjs';
 import { effort, isLong } from '../../tools/long';
 import type { Proxy } from '../../tools/zookeeper/proxy.mjs';
 import { createChurnData, FOLDERS, repeat, startChurn } from '../support/churn';
+import { longIt } from '../support/long';
 import type { Pane } from '../support/pane';
 import { connect, disconnect, type Scene } from '../support/scene';
 import type { Workbench } from '../support/workbench';
@@ -84,7 +85,7 @@ export const churn = (scene: () => Scene, link: () => Proxy) =>
       expect(await workbench.page.evaluate('globalThis.stopWatchingLeaf()')).toEqual([]);
     });
 
-    it('keeps a document, its stat line and its row live', async () => {
+    longIt('keeps a document, its stat line and its row live', async () => {
       link().latency(20);
       await tree.click('Local', 'calm', 'value');
       await workbench.editor('value').waitFor();

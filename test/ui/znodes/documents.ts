@@ -4,6 +4,7 @@ import { gzipSync } from 'node:zlib';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { Kazoo } from '../../tools/kazoo.mjs';
 import { Dialog } from '../support/dialog';
+import { longIt } from '../support/long';
 import type { Pane } from '../support/pane';
 import { connect, disconnect, type Scene } from '../support/scene';
 import { normalizeText } from '../support/text';
@@ -83,7 +84,7 @@ export const documents = (scene: () => Scene) =>
       await expect.poll(text).toBe('{"port": 9090}');
     });
 
-    it('keeps focus in the tree on a click and moves it to the editor on a double-click', async () => {
+    longIt('keeps focus in the tree on a click, but not on a double-click', async () => {
       const focused = (part: string) => workbench.page.locator(`.part.${part} :focus`).count();
       await tree.click('Reader', 'docs', 'binary');
       await expect.poll(text).toMatch(/^0+ +00 25 4a 6f/);
@@ -108,20 +109,20 @@ export const documents = (scene: () => Scene) =>
       await workbench.quickInput.cancel();
     });
 
-    it("includes the connection name in the root znode's tab", async () => {
+    longIt("includes the connection name in the root znode's tab", async () => {
       await workbench.contextMenu(tree.row('Reader'), 'Browse', 'Open Znode');
       await expect.poll(text).toBe('data of the root');
       await expect.poll(activeTab).toBe('/ · Reader');
     });
 
-    it('strikes through the tab of a deleted znode', async () => {
+    longIt('strikes through the tab of a deleted znode', async () => {
       await open('doomed');
       await expect.poll(text).toBe('still here');
       await kazoo.delete('/docs/doomed');
       await workbench.tab('doomed').locator('.strikethrough').waitFor();
     });
 
-    it('decodes a GBK value after the user chooses its encoding', async () => {
+    longIt('decodes a GBK value after the user chooses its encoding', async () => {
       const { page, quickInput } = workbench;
       await open('gbk');
       await expect
@@ -140,7 +141,7 @@ export const documents = (scene: () => Scene) =>
       await quickInput.cancel();
     });
 
-    it('compares a znode with a file chosen by keyboard', async () => {
+    longIt('compares a znode with a file chosen by keyboard', async () => {
       const file = join(workbench.workspace, 'routes.json');
       await writeFile(file, JSON.stringify(ROUTES, undefined, 4));
       await workbench.contextMenu(await row('routes'), 'Compare With…');
@@ -155,7 +156,7 @@ export const documents = (scene: () => Scene) =>
         .waitFor();
     });
 
-    it('labels tabs with znode and connection, and keeps a tab open on double-click', async () => {
+    longIt('labels tabs with znode and connection, and keeps them on double-click', async () => {
       await workbench.closeEditors();
       await tree.collapseAll();
       await tree.expand('Reader', 'app');
@@ -174,7 +175,7 @@ export const documents = (scene: () => Scene) =>
       await expect.poll(tabs).toEqual(['cache · Reader', 'dubbo://172.20.20.202:6006 · Prod']);
     });
 
-    it('shows the full stat and the URL parameters with one click', async () => {
+    longIt('shows the full stat and the URL parameters with one click', async () => {
       // The tab changes before the editor, and the previous znode has the same CodeLens.
       await expect.poll(text).toBe('/dubbo/du');
       await lens('Version 0').click();
@@ -186,7 +187,7 @@ export const documents = (scene: () => Scene) =>
       await workbench.closeEditors();
     });
 
-    it('merges a conflict in formatted JSON and saves it without an error', async () => {
+    longIt('merges a conflict in formatted JSON and saves it without an error', async () => {
       const { page } = workbench;
       const stored = async () => Buffer.from((await kazoo.get('/app/other')).data).toString();
       await kazoo.set('/app/other', '{"a":1,"b":1}');
@@ -216,7 +217,7 @@ export const documents = (scene: () => Scene) =>
       await kazoo.set('/app/other', '/app/othe');
     });
 
-    it('opens a znode from Go to Znode, even if Enter immediately follows the typing', async () => {
+    longIt('opens a znode from Go to Znode, even if Enter follows at once', async () => {
       await workbench.run('ZooKeeper: Go to Znode…');
       const { quickInput } = workbench;
       await quickInput.title('Go to Znode');
@@ -227,7 +228,7 @@ export const documents = (scene: () => Scene) =>
       await expect.poll(selected).toMatch(/^other\b/);
     });
 
-    it('connects and opens the znode when a bookmark is accepted', async () => {
+    longIt('connects and opens the znode when a bookmark is accepted', async () => {
       const { quickInput } = workbench;
       await workbench.contextMenu(
         await tree.rowByPath('Reader', 'app', 'cache'),
@@ -245,7 +246,7 @@ export const documents = (scene: () => Scene) =>
       await expect.poll(selected).toMatch(/^cache\b/);
     });
 
-    it("opens a znode whose parent's ACL denies listing", async () => {
+    longIt("opens a znode whose parent's ACL denies listing", async () => {
       const { quickInput } = workbench;
       await kazoo.setAcl('/app', [ADMIN]);
       await disconnect(workbench, 'Reader');

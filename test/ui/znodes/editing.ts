@@ -4,6 +4,7 @@ import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { solrTree } from '../../fixtures/applications';
 import type { Kazoo } from '../../tools/kazoo.mjs';
 import { Dialog } from '../support/dialog';
+import { longIt } from '../support/long';
 import { connect, disconnect, type Scene } from '../support/scene';
 import type { Workbench } from '../support/workbench';
 
@@ -80,7 +81,7 @@ export const editing = (scene: () => Scene) =>
       await expect.poll(() => workbench.page.locator('.tab.active.dirty').count()).toBe(0);
     });
 
-    it('renames a subtree with F2, warns about what is lost, and moves the open editor', async () => {
+    longIt('renames a subtree with F2, warns about losses, and moves the open editor', async () => {
       const { page, quickInput, notifications } = workbench;
       await workbench.sideBar.expand('Twin', 'ren');
       await open('ren', 'old');
@@ -110,7 +111,7 @@ export const editing = (scene: () => Scene) =>
       await notifications.hide();
     });
 
-    it('carries unsaved edits over to the renamed znode without saving them', async () => {
+    longIt('carries unsaved edits over to the renamed znode without saving them', async () => {
       const { page, quickInput } = workbench;
       await open('ren', 'text');
       const loadAll = page.locator('.codelens-decoration a', { hasText: 'Load all' });
@@ -184,7 +185,7 @@ export const editing = (scene: () => Scene) =>
       await question.press(action);
     };
 
-    it('copies, cuts and pastes by keyboard, and undoes from the notification', async () => {
+    longIt('copies, cuts and pastes by keyboard, and undoes from the notification', async () => {
       const { page, notifications } = workbench;
       await notifications.clear();
       await notifications.hide();
@@ -207,7 +208,7 @@ export const editing = (scene: () => Scene) =>
       await notifications.hide();
     });
 
-    it('creates a znode from a name, and takes its value in the editor', async () => {
+    longIt('creates a znode from a name, and takes its value in the editor', async () => {
       const { page, quickInput } = workbench;
       await focus('del', 'leaf');
       await page.keyboard.press('Insert');
@@ -227,7 +228,7 @@ export const editing = (scene: () => Scene) =>
       await page.locator('.tab.dirty').waitFor({ state: 'detached' });
     });
 
-    it('warns that deleting a Solr state.json cannot be undone, and requires the connection name', async () => {
+    longIt('requires the connection name to delete a Solr state.json for good', async () => {
       const { page, sideBar, quickInput, notifications } = workbench;
       const collection = ['del', 'other', 'solr', 'collections', 'products'];
       const exists = () =>
@@ -257,7 +258,7 @@ export const editing = (scene: () => Scene) =>
       await sideBar.row('state.json').waitFor({ state: 'detached' });
     });
 
-    it('offers to sign in when a read is denied, then opens the znode', async () => {
+    longIt('offers to sign in when a read is denied, then opens the znode', async () => {
       await open('hidden');
       const lens = workbench.page.getByRole('button', { name: 'Sign In…' });
       await expect.poll(() => workbench.editorText()).toMatch(/hidden: you need to sign in/);
@@ -272,7 +273,7 @@ export const editing = (scene: () => Scene) =>
       expect(await workbench.userSettings()).not.toContain(PASSWORD);
     });
 
-    it('offers to sign in when a save is denied, then retries the save', async () => {
+    longIt('offers to sign in when a save is denied, then retries the save', async () => {
       const { modal } = workbench;
       await open('guarded');
       await expect.poll(() => workbench.editorText()).toBe('for all');
@@ -285,7 +286,7 @@ export const editing = (scene: () => Scene) =>
       await workbench.page.locator('.tab.dirty').waitFor({ state: 'detached' });
     });
 
-    it('offers to sign in before a deletion that would stop partway, then starts over', async () => {
+    longIt('offers to sign in before a deletion that would stop partway, and retries', async () => {
       const { page, sideBar } = workbench;
       const { kazoo } = scene();
       for (const path of ['/del/other/big', '/del/other/big/a']) await kazoo.create(path, 'data');

@@ -4,6 +4,7 @@ import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { unpackDataFolder } from '../../tools/dataFolders';
 import type { Kazoo } from '../../tools/kazoo.mjs';
 import { Dialog } from '../support/dialog';
+import { longIt } from '../support/long';
 import type { Pane } from '../support/pane';
 import { connect, disconnect, isSelected, local, type Scene } from '../support/scene';
 import type { Workbench } from '../support/workbench';
@@ -31,6 +32,9 @@ export const history = (scene: () => Scene) =>
       }
       await tree.collapseAll();
       await tree.expand('Local');
+      return async () => {
+        if (await view.root.isVisible()) await workbench.run('View: Hide Panel');
+      };
     });
 
     // Notifications cover the buttons at the right end of the panel.
@@ -103,7 +107,7 @@ export const history = (scene: () => Scene) =>
       await workbench.closeEditors();
     });
 
-    it('restores a deleted subtree from the log in five steps', async () => {
+    longIt('restores a deleted subtree from the log in five steps', async () => {
       await kazoo.create('/shop/payments/db', 'host=db1\n', { makepath: true });
       await kazoo.create('/shop/payments/limits', 'daily=100\n');
       await kazoo.set('/shop/payments/limits', 'daily=500\n');
@@ -134,7 +138,7 @@ export const history = (scene: () => Scene) =>
       await tree.expand('Local');
     });
 
-    it('lists a change once although both the journal and the log have it', async () => {
+    longIt('lists a change once although both the journal and the log have it', async () => {
       await showHistory('shop');
       await view.root.getByText('all changes in the transaction log').waitFor();
       await filter('PAYMENTS');
@@ -153,7 +157,7 @@ export const history = (scene: () => Scene) =>
       await workbench.closeEditors();
     });
 
-    it('goes to the state before a listed deletion, and to a relative time', async () => {
+    longIt('goes to the state before a listed deletion, and to a relative time', async () => {
       const { quickInput } = workbench;
       const past = tree.row('Local (past)');
       const children = () => tree.childrenOf('Local (past)', 'shop');
@@ -183,7 +187,7 @@ export const history = (scene: () => Scene) =>
       await tree.expand('Local');
     });
 
-    it('never restores to another connection than the one that the history is for', async () => {
+    longIt('never restores to another connection than that of the history', async () => {
       await showHistory('shop');
       await disconnect(workbench);
       await workbench.inlineAction(row('deleted with'), RESTORE);
@@ -194,7 +198,7 @@ export const history = (scene: () => Scene) =>
       await connect(workbench);
     });
 
-    it('opens a data folder from the Explorer at its latest state and closes it on disconnect', async () => {
+    longIt('opens a data folder from the Explorer, and closes it on disconnect', async () => {
       const { page, quickInput } = workbench;
       const data = unpackDataFolder('plain-3.8');
       await cp(join(data, 'version-2'), join(workbench.workspace, 'version-2'), {

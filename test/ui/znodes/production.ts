@@ -6,6 +6,7 @@ import { createNodeClient } from '../../../src/zk/engine/nodeClient';
 import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import { contrast } from '../support/contrast';
 import { Dialog } from '../support/dialog';
+import { longIt } from '../support/long';
 import { connect, disconnect, local, type Scene } from '../support/scene';
 import { CHECKED_THEMES } from '../support/themes';
 import type { Workbench } from '../support/workbench';
@@ -101,7 +102,7 @@ export const production = (scene: () => Scene, twin: () => Scene) =>
       await workbench.modal.waitFor({ state: 'detached' });
     };
 
-    it('is not confused with another connection by palette, keyboard or menu commands', async () => {
+    longIt('is not confused with another connection by palette, keyboard or menu', async () => {
       const { page, quickInput } = workbench;
       await workbench.closeEditors();
       await connect(workbench, 'Twin');
@@ -126,7 +127,7 @@ export const production = (scene: () => Scene, twin: () => Scene) =>
       await disconnect(workbench, 'Twin');
     });
 
-    it('is recognized behind a forwarded port', async () => {
+    longIt('is recognized behind a forwarded port', async () => {
       const tunnel = await startProxy(scene().server);
       onTestFinished(async () => {
         await workbench.setExtraConnections([]);
@@ -148,7 +149,7 @@ export const production = (scene: () => Scene, twin: () => Scene) =>
     });
 
     for (const theme of CHECKED_THEMES) {
-      it(`is marked by text as well as color, with enough contrast: ${theme}`, async () => {
+      longIt(`is marked by text as well as color, with enough contrast: ${theme}`, async () => {
         await workbench.setTheme(theme);
         const row = workbench.row('Prod');
         await expect.poll(() => row.innerText()).toContain('production');

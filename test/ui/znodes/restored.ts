@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { Dialog } from '../support/dialog';
+import { longIt } from '../support/long';
 import type { Scene } from '../support/scene';
 import { normalizeText } from '../support/text';
 import type { Workbench } from '../support/workbench';
@@ -54,7 +55,7 @@ export const restored = (scene: () => Scene) =>
     const shownOnRight = (value: string) =>
       workbench.page.locator('.editor.modified .view-line', { hasText: value }).waitFor();
 
-    it('sets up znode tabs, unsaved edits and webviews before the reload', async () => {
+    longIt('sets up earlier values, a large edit and webviews before the reload', async () => {
       await open('limit');
       for (const value of ['200', '300']) {
         await workbench.type(value, 'Control+A');
@@ -65,9 +66,6 @@ export const restored = (scene: () => Scene) =>
       }
       await scene().kazoo.set('/cfg/limit', '400');
       await expect.poll(text).toBe('400');
-      await open('unsaved');
-      await expect.poll(text).toBe('as it was');
-      await workbench.type('mine', 'Control+A');
       await open('long');
       await workbench.page.locator('.codelens-decoration a', { hasText: 'Load all' }).click();
       await expect.poll(lenses).not.toContain('Load all');
@@ -80,6 +78,12 @@ export const restored = (scene: () => Scene) =>
       await preset().selectOption('nginx-consistent');
       await page().locator('[data-section="details"] > summary').click();
       await page().getByText('Algorithm verified against results from nginx').waitFor();
+    });
+
+    it('reloads with a znode tab and an unsaved edit', async () => {
+      await open('unsaved');
+      await expect.poll(text).toBe('as it was');
+      await workbench.type('mine', 'Control+A');
       await open('app.json');
       await expect.poll(text).toBe('{"port": 8080}');
       await workbench.reload();
@@ -96,7 +100,7 @@ export const restored = (scene: () => Scene) =>
       await expect.poll(lenses).toEqual(['Not connected to Local', '|', 'Connect']);
     });
 
-    it('restores the plan and ring pages', async () => {
+    longIt('restores the plan and ring pages', async () => {
       await workbench.tab('Ring of caches').click();
       await expect.poll(() => preset().inputValue()).toBe('nginx-consistent');
       await workbench.tab(PLAN).click();
@@ -129,7 +133,7 @@ export const restored = (scene: () => Scene) =>
       await expect.poll(() => serverText('/cfg/unsaved')).toBe('mine');
     });
 
-    it('saves restored edits over a large value', async () => {
+    longIt('saves restored edits over a large value', async () => {
       await workbench.tab('long').click();
       await expect.poll(text).toBe('mine');
       await workbench.page.locator('.editor-group-container.active .view-lines').click();
@@ -138,7 +142,7 @@ export const restored = (scene: () => Scene) =>
       await expect.poll(async () => (await saved()).slice(0, 9)).toBe('mine');
     });
 
-    it('lists earlier values with their writer and restores a value from the diff editor', async () => {
+    longIt('lists earlier values with their writer and restores one from a diff', async () => {
       const { quickInput, page, notifications } = workbench;
       await workbench.tab('limit').click();
       await expect.poll(text).toBe('400');

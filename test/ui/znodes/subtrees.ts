@@ -5,6 +5,7 @@ import type { Kazoo } from '../../tools/kazoo.mjs';
 import { accessibilityProblems } from '../support/accessibility';
 import { Dialog } from '../support/dialog';
 import { checkLayout, layoutProblems, measureFirstScreen } from '../support/layout';
+import { longIt } from '../support/long';
 import type { Pane } from '../support/pane';
 import { connect, disconnect, isSelected, local, type Scene } from '../support/scene';
 import type { Workbench } from '../support/workbench';
@@ -121,7 +122,7 @@ export const subtrees = (scene: () => Scene) =>
       await undoReplace('Replaced in 2 znodes on Local.');
     });
 
-    it('replaces only checked znodes that have not changed since the search', async () => {
+    longIt('replaces only checked znodes that have not changed since the search', async () => {
       const results = workbench.pane('Results');
       await field('Search').press('Enter');
       await results.row('1: host=zk1 → zk1.new').click();
@@ -146,7 +147,7 @@ export const subtrees = (scene: () => Scene) =>
       await kazoo.set('/app/db', 'host=zk1\nport=2181\n');
     });
 
-    it('asks before removing matches, and opens a result in the editor', async () => {
+    longIt('asks before removing matches, and opens a result in the editor', async () => {
       const text = field('Search');
       await field('Replace').fill('');
       await text.fill('zk2');
@@ -168,7 +169,7 @@ export const subtrees = (scene: () => Scene) =>
       await expect.poll(() => rows('Results')).toEqual(['/app/db 1', '2: port=2181']);
     });
 
-    it('replaces within encoded values, and drops the results of another subtree', async () => {
+    longIt('replaces within encoded values, and drops the results of another subtree', async () => {
       await openFind('coded');
       await expect.poll(() => rows('Results')).toEqual([]);
       await field('Search').fill('old');
@@ -179,7 +180,7 @@ export const subtrees = (scene: () => Scene) =>
       await form().getByText('No results in 2 znodes.').waitFor();
     });
 
-    it('deletes all matches of a search or a filter as one change', async () => {
+    longIt('deletes all matches of a search or a filter as one change', async () => {
       const { page, quickInput, notifications } = workbench;
       const paths = ['/coded/json', '/coded/properties', '/coded/kept'] as const;
       const count = async () => (await kazoo.children('/coded')).length;
@@ -230,7 +231,7 @@ export const subtrees = (scene: () => Scene) =>
       await tree.collapse('Local', 'coded');
     });
 
-    it('aborts a search whose regular expression would freeze the window', async () => {
+    longIt('aborts a search whose regular expression would freeze the window', async () => {
       await openFind('config');
       await field('Search').fill('(\\w+_?)+=');
       const useRegex = form().getByLabel('Use Regular Expression');
@@ -295,7 +296,7 @@ export const subtrees = (scene: () => Scene) =>
       expect(await changes.root.isVisible()).toBe(false);
     });
 
-    it('asks before exporting password hashes', async () => {
+    longIt('asks before exporting password hashes', async () => {
       const { quickInput } = workbench;
       const ann = { scheme: 'digest', id: 'ann:bHmvZ0nfbwBGOkLDbEg3Lv+2xlE=', perms: 'r' };
       await kazoo.setAcl('/app/db', [{ scheme: 'world', id: 'anyone', perms: 'cdrwa' }, ann]);
@@ -309,7 +310,7 @@ export const subtrees = (scene: () => Scene) =>
       await kazoo.setAcl('/app/db', 'open');
     });
 
-    it('offers to import a plain folder as a new child', async () => {
+    longIt('offers to import a plain folder as a new child', async () => {
       const { quickInput } = workbench;
       const folder = join(workbench.workspace, 'products');
       await mkdir(folder);
@@ -329,7 +330,7 @@ export const subtrees = (scene: () => Scene) =>
       await kazoo.delete('/app/products', { recursive: true });
     });
 
-    it('compares subtrees in one direction at a time and writes the source to the target', async () => {
+    longIt('compares subtrees in one direction at a time and writes to the target', async () => {
       const { quickInput } = workbench;
       await workbench.contextMenu(await tree.rowByPath('Local', 'app'), 'Compare With…');
       await quickInput.title('Compare /app With');
@@ -376,7 +377,7 @@ export const subtrees = (scene: () => Scene) =>
       await closeComparison();
     });
 
-    it('shows partial sizes and progress while measuring, and keeps them when stopped', async () => {
+    longIt('shows partial sizes while measuring, and keeps them when stopped', async () => {
       const rate = 'zookeeperWorkbench.edit.requestsPerSecond';
       await workbench.updateUserSettings({ [rate]: 5 });
       onTestFinished(() => workbench.updateUserSettings({ [rate]: null }));
@@ -391,7 +392,7 @@ export const subtrees = (scene: () => Scene) =>
       await workbench.run('View: Close All Editors');
     });
 
-    it('shows sizes in a table that can sort, drill down and reveal the znode', async () => {
+    longIt('shows sizes in a table that can sort, drill down and reveal the znode', async () => {
       await workbench.contextMenu(tree.row('Local'), 'Subtree', 'Show Sizes');
       await form()
         .getByText(/znodes with .* of data\./)
@@ -416,7 +417,7 @@ export const subtrees = (scene: () => Scene) =>
       await tree.expand('Local');
     });
 
-    it('forks a subtree into the sandbox', async () => {
+    longIt('forks a subtree into the sandbox', async () => {
       const { sideBar } = workbench;
       const config = await sideBar.rowByPath('Local', 'config');
       await workbench.contextMenu(config, 'Subtree', 'Fork into Sandbox');

@@ -1,6 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { Kazoo } from '../../tools/kazoo.mjs';
 import type { Proxy } from '../../tools/zookeeper/proxy.mjs';
+import { longIt } from '../support/long';
 import { touchedRows } from '../support/mutations';
 import { TOOLTIPS, type Pane } from '../support/pane';
 import { connect, disconnect, type Scene } from '../support/scene';
@@ -99,7 +100,7 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
       await expect.poll(() => tree.childrenOf('Local', 'live')).toEqual(['calm']);
     });
 
-    it('adds a badge to created and modified znodes', async () => {
+    longIt('adds a badge to created and modified znodes', async () => {
       await tree.expand('Local', 'marks');
       await tree.rowByPath('Local', 'marks', 'old');
       const badge = (name: string) => () => tree.badge(tree.row(name));
@@ -109,7 +110,7 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
       await expect.poll(badge('old')).toBe('~');
     });
 
-    it('re-renders only the row that changed', async () => {
+    longIt('re-renders only the row that changed', async () => {
       await tree.expand('Local', 'quiet');
       await tree.rowByPath('Local', 'quiet', 'two');
       await tree.settled();
@@ -120,7 +121,7 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
       expect(touched).toEqual(['two']);
     });
 
-    it('makes a leaf expandable when it gets a child', async () => {
+    longIt('makes a leaf expandable when it gets a child', async () => {
       await tree.expand('Local', 'leaves');
       const expandable = async () =>
         (await tree.rowByPath('Local', 'leaves', 'leaf')).getAttribute('aria-expanded');
@@ -131,7 +132,7 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
       await tree.rowByPath('Local', 'leaves', 'leaf', 'child');
     });
 
-    it('keeps the expansion and selection across refreshes and changes', async () => {
+    longIt('keeps the expansion and selection across refreshes and changes', async () => {
       await tree.expand('Local', 'kept', 'a');
       const selected = () => tree.root.locator('.monaco-list-row.selected').allInnerTexts();
       await tree.click('Local', 'kept', 'a', 'b');
@@ -146,7 +147,7 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
       await tree.collapse('Local', 'kept');
     });
 
-    it('marks the lock holder, and its successor when the lock is released', async () => {
+    longIt('marks the lock holder, and its successor when the lock is released', async () => {
       await tree.expand('Local', 'lock');
       const first = '…lock-0000000000';
       const second = '…lock-0000000001';
@@ -156,7 +157,7 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
       await expect.poll(() => tree.description('Local', 'lock', second)).toBe('holder');
     });
 
-    it('shows the single-row menu after the selected znodes are deleted', async () => {
+    longIt('shows the single-row menu after the selected znodes are deleted', async () => {
       await tree.expand('Local', 'several');
       await tree.click('Local', 'several', 'a');
       await tree.settled();
@@ -168,13 +169,13 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
       expect(await workbench.menuLabels(other, 'Delete…')).toContain('Rename or Move…');
     });
 
-    it('removes change badges after a few seconds', async () => {
+    longIt('removes change badges after a few seconds', async () => {
       for (const name of ['new-1', 'old']) {
         await expect.poll(() => tree.badge(tree.row(name))).toBe('');
       }
     });
 
-    it('resumes live updates when a collapsed row is expanded again', async () => {
+    longIt('resumes live updates when a collapsed row is expanded again', async () => {
       const names = () => tree.childrenOf('Local', 'folds');
       await tree.expand('Local', 'folds');
       await expect.poll(names).toEqual(['first']);
@@ -187,7 +188,7 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
       await expect.poll(names).toEqual(['first', 'folded', 'unfolded']);
     });
 
-    it('shows no updates while paused and catches up on resume', async () => {
+    longIt('shows no updates while paused and catches up on resume', async () => {
       await resetTree();
       await connect(workbench, 'Twin');
       await tree.expand('Local', 'paused');
@@ -214,7 +215,7 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
       await expect.poll(names).toEqual(['known', 'missed', 'more', 'seen']);
     });
 
-    it('paginates a znode with many children', async () => {
+    longIt('paginates a znode with many children', async () => {
       await resetTree();
       await tree.expand('Local', 'wide');
       await tree.rowByPath('Local', 'wide', 'item-000000');
@@ -228,7 +229,7 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
       await tree.row('Show more (400 of 1,000)').waitFor();
     });
 
-    it('does not scroll back to a row that was expanded just after a refresh', async () => {
+    longIt('does not scroll back to a row that was expanded just after a refresh', async () => {
       const { keyboard } = workbench.page;
       for (const key of ['Home', 'ArrowDown', 'ArrowDown']) await keyboard.press(key);
       await kazoo.create('/just-added');
@@ -240,7 +241,7 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
       expect((await tree.rows()).map(({ label }) => label)).toContain('zookeeper');
     });
 
-    it('filters the children of a znode', async () => {
+    longIt('filters the children of a znode', async () => {
       const askForFilter = async (text: string): Promise<void> => {
         await workbench.contextMenu(
           await tree.rowByPath('Local', 'wide'),
@@ -272,7 +273,7 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
       await expect.poll(() => tree.description('Local', 'wide')).toBe('(1,000)');
     });
 
-    it('autocompletes a path and reveals the znode, even beyond the first page', async () => {
+    longIt('autocompletes a path and reveals the znode, even beyond the first page', async () => {
       const { quickInput } = workbench;
       const options = () => quickInput.options();
       await workbench.closeEditors();
@@ -298,7 +299,7 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
         .toMatch(/\bselected\b/);
     });
 
-    it('explains why a znode cannot be read and retries on request', async () => {
+    longIt('explains why a znode cannot be read and retries on request', async () => {
       await resetTree();
       await tree.expand('Local', 'closed');
       const names = () => tree.childrenOf('Local', 'closed');
@@ -312,7 +313,7 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
       await expect.poll(names).toEqual(['inside']);
     });
 
-    it('decodes URL-encoded names, shows markup literally, and copies raw names', async () => {
+    longIt('decodes URL-encoded names, shows markup literally, and copies raw names', async () => {
       await tree.expand('Local', 'names');
       const names = ['10.0.0.7:20880', HOSTILE, 'turned\\u{202e} around'];
       await expect
@@ -334,7 +335,7 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
       await expect.poll(clipboard).toBe(DUBBO);
     });
 
-    it('keeps rows usable and other connections live while a server hangs', async () => {
+    longIt('keeps rows usable and other connections live while a server hangs', async () => {
       const { quickInput } = workbench;
       await kazoo.create('/unlisted/inside', '', { makepath: true });
       await kazoo.setAcl('/unlisted', [NO_READ]);
@@ -372,7 +373,7 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
       await tree.row('unlisted').waitFor({ state: 'detached' });
     });
 
-    it('offers to create a missing chroot', async () => {
+    longIt('offers to create a missing chroot', async () => {
       await tree.click('Deep');
       await tree.click('Deep', '/a/b does not exist');
       const { modal } = workbench;
