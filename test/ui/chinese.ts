@@ -1,8 +1,8 @@
 import { copyFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { longIt } from '../tools/longIt';
 import { checkLayout } from './support/layout';
-import { longIt } from './support/long';
 import type { Scene } from './support/scene';
 import type { Workbench } from './support/workbench';
 

@@ -1,9 +1,9 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { ZPath } from '../../src/domain/znodes/path';
 import { createNodeClient } from '../../src/zk/engine/nodeClient';
+import { longIt } from '../tools/longIt';
 import { startProxy, type Proxy } from '../tools/zookeeper/proxy.mjs';
 import { Dialog } from './support/dialog';
-import { longIt } from './support/long';
 import type { Pane } from './support/pane';
 import type { Scene } from './support/scene';
 import type { Workbench } from './support/workbench';

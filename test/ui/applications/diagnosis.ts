@@ -4,7 +4,7 @@ import { gunzipSync } from 'node:zlib';
 import type { Locator } from 'playwright-core';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { unpackDataFolder } from '../../tools/dataFolders';
-import { longIt } from '../support/long';
+import { longIt } from '../../tools/longIt';
 import { TOOLTIPS, type Pane } from '../support/pane';
 import { connect, disconnect, type Scene } from '../support/scene';
 import type { Workbench } from '../support/workbench';

@@ -1,9 +1,9 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { longIt } from '../../tools/longIt';
 import { accessibilityProblems, COLOR_RULES } from '../support/accessibility';
 import { checkLayout, measureFirstScreen } from '../support/layout';
-import { longIt } from '../support/long';
 import type { Scene } from '../support/scene';
 import { normalizeText } from '../support/text';
 import { OTHER_THEMES } from '../support/themes';

@@ -1,10 +1,10 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { longIt } from '../../tools/longIt';
 import type { ZkEnsemble } from '../../tools/zookeeper/zkEnsemble.mjs';
 import { accessibilityProblems, COLOR_RULES } from '../support/accessibility';
 import { checkLayout, measureFirstScreen } from '../support/layout';
-import { longIt } from '../support/long';
 import type { Scene } from '../support/scene';
 import { unfold } from '../support/sections';
 import { normalizeText } from '../support/text';

@@ -1,9 +1,9 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { isLong } from '../../tools/long';
+import { longIt } from '../../tools/longIt';
 import { CREDENTIALS, DAY_MS, pastTimes, startPrometheus } from '../../tools/prometheus';
 import { accessibilityProblems } from '../support/accessibility';
 import { checkLayout } from '../support/layout';
-import { longIt } from '../support/long';
 import { disconnect, type Scene } from '../support/scene';
 import { unfold } from '../support/sections';
 import { normalizeText } from '../support/text';

@@ -6,11 +6,11 @@ import {
 } from '../../integration/operations/balanceSupport';
 import { type Crowd, startCrowd } from '../../tools/crowd/crowd';
 import { startSsStandIn } from '../../tools/crowd/ssStandIn';
+import { longIt } from '../../tools/longIt';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import type { ZkEnsemble } from '../../tools/zookeeper/zkEnsemble.mjs';
 import { accessibilityProblems } from '../support/accessibility';
 import { checkLayout, measureFirstScreen } from '../support/layout';
-import { longIt } from '../support/long';
 import { connect, disconnect, local, type Scene } from '../support/scene';
 import { unfold } from '../support/sections';
 import { normalizeText } from '../support/text';

@@ -1,9 +1,9 @@
 import { beforeAll, describe, expect, it, onTestFailed, onTestFinished } from 'vitest';
 import type { Kazoo } from '../../tools/kazoo.mjs';
 import { effort, isLong } from '../../tools/long';
+import { longIt } from '../../tools/longIt';
 import type { Proxy } from '../../tools/zookeeper/proxy.mjs';
 import { createChurnData, FOLDERS, repeat, startChurn } from '../support/churn';
-import { longIt } from '../support/long';
 import type { Pane } from '../support/pane';
 import { connect, disconnect, type Scene } from '../support/scene';
 import type { Workbench } from '../support/workbench';

@@ -3,8 +3,8 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { solrTree } from '../../fixtures/applications';
 import type { Kazoo } from '../../tools/kazoo.mjs';
+import { longIt } from '../../tools/longIt';
 import { Dialog } from '../support/dialog';
-import { longIt } from '../support/long';
 import { connect, disconnect, type Scene } from '../support/scene';
 import type { Workbench } from '../support/workbench';
 

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { Kazoo } from '../../tools/kazoo.mjs';
+import { longIt } from '../../tools/longIt';
 import type { Proxy } from '../../tools/zookeeper/proxy.mjs';
-import { longIt } from '../support/long';
 import { touchedRows } from '../support/mutations';
 import { TOOLTIPS, type Pane } from '../support/pane';
 import { connect, disconnect, type Scene } from '../support/scene';

@@ -1,7 +1,0 @@
-import { it, type TestFunction } from 'vitest';
-import { isLong } from '../../tools/long';
-
-/** Like `it`, but the test exists only in long runs, so `npm test` doesn't count it as skipped. */
-export function longIt(title: string, test: TestFunction): void {
-  if (isLong) it(title, test);
-}
