@@ -36,7 +36,7 @@ export const PROGRAMS = {
     debian: 'default-jdk-headless',
     hint: 'set JAVA_HOME',
     usedBy: [
-      ...['crowd/crowd', 'heapSupport', 'kubernetes/cluster'],
+      ...['balance.long.test', 'heapSupport', 'kubernetes/cluster'],
       ...['cells.test: Guava', 'libraries.test: spymemcached'],
       ...['configEscaping.test: reaches Java', 'escapedValues.test: java.util'],
     ],
@@ -125,7 +125,13 @@ export const PROGRAMS = {
   Prometheus: {
     find: onPath('prometheus', 'promtool'),
     debian: 'prometheus',
-    usedBy: ['tools/prometheus', 'alerts.test', 'configConsumers.test: promtool'],
+    usedBy: [
+      'prometheus.long.test',
+      'forecast.long.test',
+      'installedWindow.test: limits',
+      'alerts.test',
+      'configConsumers.test: promtool',
+    ],
   },
   systemd: {
     find: onPath('systemd-analyze'),
