@@ -1,11 +1,14 @@
 // @ts-check
 
 const CHANGES = 'services/znodes/changes';
+const PLACEMENT = 'domain/rings/placement';
+const ENSEMBLE = 'domain/capacity/ensemble';
 
 /**
- * The code that decides safety. `sources` are globs below `src/`, and `tests` are globs below
+ * The core, and the code that decides safety. `sources` are globs below `src/`, and `tests` below
  * `test/unit/`; both omit the extension. List fast tests first: a mutant's run ends at its first failure.
- * @type {Record<string, { sources: string[], tests: string[] }>}
+ * A large area is sampled: choose `oneLineIn` so that a sample has about 100 mutants.
+ * @type {Record<string, { sources: string[], tests: string[], oneLineIn?: number }>}
  */
 export const AREAS = {
   consents: {
@@ -40,5 +43,34 @@ export const AREAS = {
       'domain/capacity/plan/machineSizes',
       'domain/capacity/plan/machine',
     ],
+  },
+  cache: {
+    sources: ['zk/cache/*'],
+    tests: ['zk/cache/*'],
+    oneLineIn: 8,
+  },
+  placement: {
+    // These two only explain a placement, and their tests are too slow to run for each mutant.
+    sources: [`${PLACEMENT}/**/!(movementCauses|neighborhood)`],
+    tests: [
+      'domain/rings/{observed,ringFile,discovery/*Ring}',
+      `${PLACEMENT}/{hashes,createPlacement,*Vectors}`,
+      `${PLACEMENT}/!(names|whatIf)`,
+      `${PLACEMENT}/{names,whatIf}`,
+    ],
+    oneLineIn: 40,
+  },
+  sizing: {
+    // The heap has its own area, and the table of limits belongs to the health rules.
+    sources: [
+      `${ENSEMBLE}/!(heap|limitTable)`,
+      'domain/capacity/plan/{ensemble*,evaluate,headroom}',
+    ],
+    tests: [
+      `${ENSEMBLE}/!(heap|ensembleSimulation)`,
+      'domain/capacity/plan/!(machine|nearest|planSchema)',
+      'domain/capacity/plan/machine',
+    ],
+    oneLineIn: 11,
   },
 };

@@ -3,20 +3,24 @@
  * Mutation testing: StrykerJS plants one fault at a time in a copy of the sources, and the unit
  * tests must catch it.
  *
- *   npm run mutate [-- AREA | FILE | FILE:FROM-TO …] [--force] [--concurrency N]
+ *   npm run mutate [-- AREA | FILE | FILE:FROM-TO …] [--sample N|all] [--force] [--concurrency N]
+ *
+ * A large area runs sample 1 of its lines, unless `--sample` names another. Tests written for a
+ * sample's survivors flatter its score, so judge them by the next one. A file on its own runs in full.
  *
  * Results are reused until their code or test files change; `--force` runs them again. The score
- * covers every result on record for the area. Reports are in `test/output/mutation/`.
+ * covers every result on record for the area or sample. Reports are in `test/output/mutation/`.
  */
 
 import { execFile, execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, matchesGlob } from 'node:path';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, matchesGlob, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
 import { cached } from '../cache.mjs';
 import { ensureModules } from '../ensureModules.mjs';
 import { AREAS } from './areas.mjs';
+import { sampleLines } from './sample.mjs';
 
 /** The runner imports Vitest from its own folder, but then uses the project's. */
 const PACKAGES = [
@@ -36,9 +40,18 @@ const TARGET_PERCENT = 90;
 process.chdir(fileURLToPath(new URL('../../../', import.meta.url)));
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
-  options: { force: { type: 'boolean' }, concurrency: { type: 'string', default: '1' } },
+  options: {
+    sample: { type: 'string', default: '1' },
+    force: { type: 'boolean' },
+    concurrency: { type: 'string', default: '1' },
+  },
 });
-const selection = select(positionals.length > 0 ? positionals : Object.keys(AREAS));
+if (!/^(\d+|all)$/.test(options.sample)) {
+  console.error('--sample takes a number or "all".');
+  process.exit(2);
+}
+const requested = positionals.length > 0 ? positionals : Object.keys(AREAS);
+const selection = select(requested);
 await ensureModules();
 const tools = await cached('stryker', PACKAGES.join(' '), 'StrykerJS', async (folder) => {
   const flags = ['--ignore-scripts', '--legacy-peer-deps', '--no-audit', '--no-fund'];
@@ -80,14 +93,33 @@ function select(names) {
   return byArea;
 }
 
+/** Returns 1 if this run doesn't sample the area. @param {string} area */
+function oneLineIn(area) {
+  const isSampled = requested.includes(area) && options.sample !== 'all';
+  return isSampled ? (AREAS[area]?.oneLineIn ?? 1) : 1;
+}
+
+/** Each sample has its own record, so that other runs don't change its score. @param {string} area */
+function recordOf(area) {
+  return oneLineIn(area) === 1 ? area : `${area}-${options.sample}-of-${oneLineIn(area)}`;
+}
+
+/** @param {string} area */
+function sampleOf(area) {
+  return readdirSync('src', { recursive: true, encoding: 'utf8' })
+    .map((name) => `src/${name.replaceAll(sep, '/')}`)
+    .filter((file) => isAmong(file, sourcesOf(area)))
+    .flatMap((file) => sampleLines(file, oneLineIn(area), Number(options.sample)));
+}
+
 /** @param {string} area @returns {Report} */
 function readReport(area) {
-  return JSON.parse(readFileSync(`${OUTPUT}/${area}.json`, 'utf8'));
+  return JSON.parse(readFileSync(`${OUTPUT}/${recordOf(area)}.json`, 'utf8'));
 }
 
 /** @param {string} area @param {string[]} mutate */
 function runStryker(area, mutate) {
-  const incrementalFile = `${OUTPUT}/${area}.json`;
+  const incrementalFile = `${OUTPUT}/${recordOf(area)}.json`;
   if (existsSync(incrementalFile)) {
     // Stryker can't tell which tests cover code that runs on import, so it would never retry these.
     const report = readReport(area);
@@ -99,7 +131,7 @@ function runStryker(area, mutate) {
   }
   const modules = join(tools, 'node_modules/@stryker-mutator');
   const config = {
-    mutate,
+    mutate: oneLineIn(area) === 1 ? mutate : sampleOf(area),
     plugins: [
       join(modules, 'vitest-runner/dist/src/index.js'),
       './test/tools/mutation/messages.mjs',
@@ -116,11 +148,11 @@ function runStryker(area, mutate) {
     incrementalFile,
     force: options.force ?? false,
     reporters: ['progress', 'html'],
-    htmlReporter: { fileName: `${OUTPUT}/${area}.html` },
+    htmlReporter: { fileName: `${OUTPUT}/${recordOf(area)}.html` },
     logLevel: 'error',
     tempDirName: `${OUTPUT}/${area}-sandbox`,
     cleanTempDir: 'always',
-    ignorePatterns: ['/.vscode-test', '/dist', '/media', '/test/output'],
+    ignorePatterns: ['/.vscode-test', '/dist', '/test/output'],
     symlinkNodeModules: false, // the sandbox is inside the project
     disableTypeChecks: false,
     tsconfigFile: 'none', // Stryker would read it with TypeScript's API, which version 7 lacks
@@ -161,7 +193,8 @@ function summarize(area, patterns) {
   ];
   const mutants = killed + timedOut + survived;
   const percent = Math.floor((1000 * (killed + timedOut)) / mutants) / 10;
-  return { area, mutants, killed, timedOut, survived, percent, crashed: count('RuntimeError') };
+  const crashed = count('RuntimeError');
+  return { area: recordOf(area), mutants, killed, timedOut, survived, percent, crashed };
 }
 
 /** @param {Mutant} mutant @param {string} source */
