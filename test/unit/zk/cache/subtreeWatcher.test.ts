@@ -13,6 +13,7 @@ describe.each([
   ['one-shot watches (before 3.6)', true],
 ])('SubtreeWatcher with %s', (_, isOld) => {
   let client: FakeClient;
+  let model: ZnodeCache;
   let subtree: SubtreeWatcher;
   let events: string[];
 
@@ -21,7 +22,7 @@ describe.each([
     client = new FakeClient();
     client.isOld = isOld;
     for (const name of ['/a', '/a/x', '/a/x/1', '/b']) await client.create(path(name));
-    const model = new ZnodeCache(client, silentLogger, { eventRate: Infinity });
+    model = new ZnodeCache(client, silentLogger, { eventRate: Infinity });
     events = [];
     subtree = new SubtreeWatcher(model, path('/a'), ({ type, path: at }) =>
       events.push(`${type} ${at}`),
@@ -57,6 +58,26 @@ describe.each([
   it('reports deleted znodes, children first', async () => {
     await client.delete(path('/a/x'));
     expect(await newEvents()).toEqual(['deleted /a/x/1', 'deleted /a/x']);
+  });
+
+  it('releases the cache entries of deleted znodes', async () => {
+    const before = model.size;
+    await client.create(path('/a/y'));
+    await client.create(path('/a/y/z'));
+    await settle();
+    expect(model.size).toBeGreaterThan(before);
+    await client.delete(path('/a/y'));
+    await settle();
+    expect(model.size).toBe(before);
+  });
+
+  it('holds nothing if it is disposed while it starts', async () => {
+    const before = model.size;
+    const other = new SubtreeWatcher(model, path('/b'), () => undefined);
+    const started = other.start();
+    other.dispose();
+    await started;
+    expect(model.size).toBe(before);
   });
 
   it('tracks a znode that was re-created with different children', async () => {

@@ -129,6 +129,37 @@ describe('ZnodeCache', () => {
     expect(cache.peekChildren(path('/a'))).toEqual(['x', 'y']);
   });
 
+  it('reads again if a change arrives during a slow read', async () => {
+    await expand('/a');
+    const outdated = await client.getChildren(path('/a'));
+    let answer = (): void => undefined;
+    vi.spyOn(client, 'getChildren').mockReturnValueOnce(
+      new Promise((resolve) => (answer = () => resolve(outdated))),
+    );
+    cache.refresh();
+    await client.create(path('/a/y'));
+    await settle();
+    expect(cache.peekChildren(path('/a'))).toEqual(['x']);
+    answer();
+    // The clock stops short of the next poll, which would hide a forgotten reload.
+    await settle();
+    expect(cache.peekChildren(path('/a'))).toEqual(['x', 'y']);
+  });
+
+  it('leaves no watch behind after a read that nobody holds', async () => {
+    await cache.stat(path('/a/x'));
+    await cache.children(path('/a'));
+    await settle();
+    expect(client.watched).toEqual([]);
+  });
+
+  it('takes the first stat of a watched list from its reply', async () => {
+    cache.hold(path('/a'), 'stat');
+    await expand('/a');
+    expect(await cache.stat(path('/a'))).toMatchObject({ numChildren: 1 });
+    expect(client.requests).not.toContain('exists /a');
+  });
+
   it('reads everything again after a session was lost', async () => {
     await expand('/a');
     await show('/a/x');
@@ -222,6 +253,26 @@ describe('ZnodeCache', () => {
     await client.create(path('/a/y'));
     await settle();
     expect(changes).toMatchObject([{ added: ['y'] }]);
+  });
+
+  it('holds back a pending reload while paused, until the user refreshes', async () => {
+    await expand('/a');
+    await client.create(path('/a/y'));
+    cache.live.pause();
+    await settle();
+    expect(cache.peekChildren(path('/a'))).toEqual(['x']);
+    cache.refresh(path('/a'));
+    await settle();
+    expect(cache.peekChildren(path('/a'))).toEqual(['x', 'y']);
+  });
+
+  it('removes the watch of a subtree for the length of a pause', async () => {
+    await cache.live.watchSubtree(path('/a'));
+    cache.live.pause();
+    await settle();
+    expect(client.watched).toEqual([]);
+    await cache.resume();
+    expect(client.watched).toEqual(['recursive /a']);
   });
 
   it('never has two kinds of watch on one path', async () => {
@@ -411,6 +462,17 @@ describe('ZnodeCache', () => {
     cache.recheck(1, 5_000);
     await settle();
     expect(changes).toEqual([{ path: '/a/x', type: 'stat' }]);
+  });
+
+  it("doesn't recheck a child count that can't go stale", async () => {
+    await client.create(path('/ephemeral'), bytes(''), { mode: 'ephemeral' });
+    await expand('/a');
+    await show('/a', '/a/x', '/ephemeral', '/missing');
+    await vi.advanceTimersByTimeAsync(6_000);
+    const before = client.requestCount;
+    cache.recheck(10, 5_000);
+    await settle();
+    expect(client.requests.slice(before)).toEqual(['exists /a/x']);
   });
 
   it('does not duplicate one-shot watches when it rechecks', async () => {
