@@ -3,11 +3,14 @@ import { describe, expect, it } from 'vitest';
 import {
   computeBalance,
   computeKeyLoads,
+  fairShares,
   zipf,
 } from '../../../../../src/domain/rings/placement/balance';
 import {
   computeKeyMovement,
   computeMovement,
+  findKeyChange,
+  groupMovementByServer,
 } from '../../../../../src/domain/rings/placement/movement';
 import { evaluateStrategies } from '../../../../../src/domain/rings/placement/strategies';
 import { bytesOf } from './fixtures';
@@ -26,6 +29,14 @@ describe('balance', () => {
     expect(computeBalance([1, 2, 3], [1, 2, 3]).maxOverMean).toBeCloseTo(1, 12);
     expect(computeBalance([2, 0, 1], [1, 0, 1]).maxOverMean).toBeCloseTo(4 / 3, 12);
     expect(computeBalance([])).toEqual({ maxOverMean: 1, minOverMean: 1, variation: 0 });
+  });
+
+  it.each([
+    ['rendezvous-weighted', [0.25, 0, 0.75]],
+    ['rendezvous', [0.5, 0, 0.5]],
+  ])('gives a server that is down no fair share under %s', (preset, shares) => {
+    const list = servers(3, (i) => i + 1).map((server, i) => ({ ...server, down: i === 1 }));
+    expect(fairShares(place(preset, list))).toEqual(shares);
   });
 
   it('counts keys per server, optionally weighted by popularity', () => {
@@ -113,6 +124,24 @@ describe('movement', () => {
     );
     expect(Math.abs(moved - 0.75)).toBeLessThan(0.05);
     expect(error).toBeGreaterThan(0);
+  });
+
+  it('names the servers that gain and lose, both ways, under jump hash', () => {
+    const [one, two] = [place('jump', addresses('a:1')), place('jump', addresses('a:1', 'b:1'))];
+    expect(groupMovementByServer(one, two, computeMovement(one, two))).toMatchObject([
+      { name: 'a:1', gains: 0, loses: 0.5 },
+      { name: 'b:1', gains: 0.5, loses: 0 },
+    ]);
+    expect(groupMovementByServer(two, one, computeMovement(two, one))).toMatchObject([
+      { name: 'a:1', gains: 0.5, loses: 0 },
+      { name: 'b:1', gains: 0, loses: 0.5 },
+    ]);
+  });
+
+  it('notices when HAProxy hashes another part of the request', () => {
+    const by = (balance: string) => place('haproxy-consistent', servers(2), { balance });
+    expect(findKeyChange(by('url_param a'), by('url_param b'))).toBe('input');
+    expect(findKeyChange(by('url_param a'), by('url_param a'))).toBeUndefined();
   });
 
   it('weights keys by popularity', () => {

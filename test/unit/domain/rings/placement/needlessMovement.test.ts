@@ -26,6 +26,11 @@ describe('unnecessary key movement', () => {
     expect(moved - (needless?.share ?? 0)).toBeCloseTo(shares[2] ?? 0, 9);
   });
 
+  it('suggests keeping the HAProxy ids that a removal would shift', () => {
+    const { needless } = of('haproxy-consistent', list, list.slice(1));
+    expect(needless?.cure).toContain('10.0.0.2:80 id 2, 10.0.0.3:80 id 3');
+  });
+
   it('suggests consistent hashing for modulo presets, and nothing for rings', () => {
     expect(of('nginx-hash', list, list.slice(1)).needless?.cure).toMatch(/consistent/);
     expect(of('nginx-consistent', list, list.slice(1)).needless).toBeUndefined();
