@@ -5,6 +5,7 @@ import {
   checkPlanLimits,
   maxChildren,
   maxData,
+  outstandingForAll,
   outstandingPerServer,
 } from '../../../../../src/domain/capacity/ensemble/limitChecks';
 import { estimateLeaderEgress } from '../../../../../src/domain/capacity/ensemble/network';
@@ -105,9 +106,20 @@ describe('limits', () => {
     expect(broken({}, {}, { response: 0.02 })).toEqual(['outstanding']);
   });
 
+  test('a long path leaves less room for the data in a request', () => {
+    const fitting = DEFAULT_MAX_BUFFER - 47 - 500;
+    expect(broken({}, { pathBytes: 500, largestDataBytes: fitting })).toEqual([]);
+    expect(broken({}, { pathBytes: 500, largestDataBytes: fitting + 1 })).toEqual(['data']);
+  });
+
   test('leaves room for the stat in a reply, matching a real server', () => {
     expect(maxChildren(9, DEFAULT_MAX_BUFFER)).toBe(80_652);
     expect(maxData(DEFAULT_MAX_BUFFER)).toBe(1_048_487);
+  });
+
+  test('suggests a globalOutstandingLimit that gives each server what it needs', () => {
+    const granted = [1, 3, 5].map((n) => outstandingPerServer(outstandingForAll(400, n), n));
+    expect(granted).toEqual([400, 400, 400]);
   });
 
   test('divides globalOutstandingLimit by the voter count minus one', () => {
@@ -155,6 +167,14 @@ describe('timeouts', () => {
       initLimit: 12,
     });
     expect(solved(of({}, 90_000)).maxSessionTimeout).toBe(90_000);
+  });
+
+  test('allows the session timeouts of two applications that differ', () => {
+    const load = { ...NO_LOAD, shortestSessionMs: 3000, longestSessionMs: 90_000 };
+    expect(deriveTimeouts(ensembleOf(), load, SERVER)).toMatchObject({
+      minSessionTimeout: 3000,
+      maxSessionTimeout: 90_000,
+    });
   });
 
   test('requires a session timeout of three times the longest pause', () => {

@@ -6,7 +6,7 @@ import { MAX_HEADROOM } from '../../../../../src/domain/capacity/plan/headroom';
 import { GIB, MIB } from '../../../../../src/domain/common/numbers';
 import { isProblems } from '../../../../../src/domain/common/problem';
 import { effort } from '../../../../tools/long';
-import { factsOf, inputOf, sample } from './planSupport';
+import { factsOf, inputOf, sample, withUseInputs } from './planSupport';
 
 const evaluated = (document: object) => factsOf(inputOf(document)).computed;
 const machineOf = (document: object) => evaluated(document).sizing.machine;
@@ -202,6 +202,11 @@ describe('the headroom', () => {
     const { headroom } = factsOf(sample('cache').input).plan;
     expect(headroom?.bottleneck).toMatch(/pool|backing store/);
     expect(headroom?.factor).toBeLessThan(2);
+  });
+
+  test('of a queue with a long retention ends when the disks are full', () => {
+    const input = withUseInputs(sample('queue').input, 'queue', { retentionHours: 240 });
+    expect(factsOf(input).plan.headroom?.bottleneck).toBe('the pool is limited by disk first');
   });
 
   test('is missing for a plan that fails, and capped for one without load', () => {

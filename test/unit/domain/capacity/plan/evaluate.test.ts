@@ -1,0 +1,73 @@
+import { describe, expect, test } from 'vitest';
+import { evaluate } from '../../../../../src/domain/capacity/plan/evaluate';
+import { GIB } from '../../../../../src/domain/common/numbers';
+import { solved } from '../ensemble/ensembleSupport';
+import { inputOf, sample } from './planSupport';
+
+const evaluated = (document: object) => solved(evaluate(inputOf(document)));
+
+describe('evaluating a plan', () => {
+  test.each([
+    [0, 0, false],
+    [20_000, 0, false],
+    [0, 8000, false],
+    [20_000, 8000, true],
+  ])('with measured rates of %i reads and %i writes, isMeasured is %s', (reads, writes, is) => {
+    const ensemble = { measuredReadsPerServerPerSecond: reads, measuredWritesPerSecond: writes };
+    expect(evaluated({ ensemble }).shape.isMeasured).toBe(is);
+  });
+
+  test('adds a round trip to each commit, unless there is only one voter', () => {
+    const commitMs = (voters: number, serverRoundTripMs: number): number => {
+      const ensemble = { voters, serverRoundTripMs, zones: 1, outageGoalMinutesPerYear: 50_000 };
+      return 1000 * evaluated({ ensemble }).shape.write.commit;
+    };
+    expect(commitMs(3, 21) - commitMs(3, 1)).toBeCloseTo(20);
+    expect(commitMs(1, 21)).toBe(commitMs(1, 1));
+  });
+
+  test('averages the response time over reads and writes', () => {
+    const { shape, sizing } = evaluated({
+      ownLoad: { readsPerSecond: 3000, writesPerSecond: 1000 },
+    });
+    expect(sizing.response).toBeCloseTo(0.75 * shape.write.commit + 0.25 * shape.write.total, 9);
+  });
+
+  test('takes the fastest network if none is fast enough', () => {
+    const { shape } = evaluated({ ownLoad: { readsPerSecond: 40_000, dataBytes: 1e6 } });
+    expect(shape.needed.network).toBeGreaterThan(shape.available.network);
+    expect(8 * shape.available.network).toBe(100e9);
+  });
+
+  test('counts one read of the longest child list for each client that restarts', () => {
+    const { load } = evaluated({
+      ownLoad: { sessions: 10, watches: 50, dataBytes: 100, maxChildren: 1000, nameBytes: 16 },
+    });
+    expect(load.burstReads * load.burstReplyBytes).toBeCloseTo(50 * 100 + 10 * 1000 * (4 + 16));
+  });
+
+  test('counts pings as reads, and spreads the reads of a restart over its duration', () => {
+    const { shape } = evaluated({
+      ownLoad: { sessions: 100, readsPerSecond: 1000, watches: 6000 },
+      ensemble: { sessionTimeoutMs: 30_000 },
+    });
+    expect(shape.reads).toBe(1010);
+    expect((shape.burst.reads - shape.reads) * shape.burstSeconds).toBeCloseTo(6000);
+  });
+
+  test('suggests a smaller heap only if the load would fit in it', () => {
+    const adviceFor = (znodes: number) => {
+      const ensemble = { memoryBytes: 2 * GIB, heapBytes: 8 * GIB };
+      const { goals } = evaluated({ ownLoad: { znodes }, ensemble });
+      return goals.find(({ name }) => name === 'ensemble.memory')?.advice;
+    };
+    expect(adviceFor(1000)).toContain('Lower the heap');
+    expect(adviceFor(10e6)).toContain('Give each server at least');
+  });
+
+  test('rejects two pools', () => {
+    const { input } = sample('cache');
+    const uses = { ...input.uses, ...sample('queue').input.uses };
+    expect(evaluate({ ...input, uses })).toMatchObject([{ code: 'severalPools', where: 'uses' }]);
+  });
+});
