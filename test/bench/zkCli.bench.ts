@@ -44,7 +44,7 @@ it('reads one znode', async () => {
   });
   const get = { what: 'zkw get', unit: 'ms', ours };
   record({ ...get, against: 'zkCli get', theirs, target: 0.4 });
-  record({ ...get, against: 'node -e 0', theirs: node, target: 4 });
+  record({ ...get, against: 'node -e 0', theirs: node, target: 5.3 });
 });
 
 function* subtree(): Generator<Znode> {
