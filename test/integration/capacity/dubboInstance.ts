@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { ZkClient } from '../../../src/zk/api/client';
 import { bytes, connected, path } from '../engineSupport';
 
@@ -14,13 +13,16 @@ export interface DubboSettings {
 
 /**
  * Sends the requests of one Dubbo process that registers by interface. It follows the behavior of
- * Dubbo's `ZookeeperRegistry`, `AbstractZookeeperClient` and Curator watcher.
+ * Dubbo's `ZookeeperRegistry`, `AbstractZookeeperClient` and Curator watcher. Its time is simulated,
+ * in milliseconds, and requests take none.
  */
 export class DubboInstance {
   /** The number of providers in the last list read for each interface. */
   readonly providers = new Map<string, number>();
-  /** Resolves when the events received so far are handled. One thread handles them in order. */
-  events: Promise<void> = Promise.resolve();
+  /** The interfaces whose watches have fired, until they are reread. One thread does so in order. */
+  readonly changed: string[] = [];
+  /** When that thread is next free. */
+  private freeAt = 0;
   private readonly existing = new Set<string>();
   private readonly notifiedAt = new Map<string, number>();
 
@@ -28,9 +30,7 @@ export class DubboInstance {
     private readonly client: ZkClient,
     readonly settings: DubboSettings,
   ) {
-    client.onDidSeeWatch((event) => {
-      this.events = this.events.then(() => this.reread(event.path.split('/')[2] ?? ''));
-    });
+    client.onDidSeeWatch((event) => this.changed.push(event.path.split('/')[2] ?? ''));
   }
 
   /** Opens a session, exports the services, then subscribes to the references. */
@@ -48,6 +48,20 @@ export class DubboInstance {
       }
     }
     return instance;
+  }
+
+  /** Handles the events whose turn comes before `time`. */
+  async runUntil(time: number): Promise<void> {
+    while (this.freeAt < time) {
+      const name = this.changed.shift();
+      if (name === undefined) break;
+      // Dubbo reads first, and then blocks the event thread until the listener is due.
+      await this.list(name, 'providers');
+      const dueAt = (this.notifiedAt.get(name) ?? -Infinity) + this.settings.delayMs;
+      this.freeAt = Math.max(this.freeAt, dueAt);
+      this.notifiedAt.set(name, this.freeAt);
+    }
+    this.freeAt = Math.max(this.freeAt, time);
   }
 
   private async register(name: string, side: 'provider' | 'consumer'): Promise<void> {
@@ -75,14 +89,6 @@ export class DubboInstance {
     const at = path(`/dubbo/${name}/${category}`);
     const { names } = await this.client.getChildren(at, { watch: true });
     if (category === 'providers') this.providers.set(name, names.length);
-  }
-
-  /** Dubbo reads first, and then blocks the event thread until the listener is due. */
-  private async reread(name: string): Promise<void> {
-    await this.list(name, 'providers');
-    const wait = (this.notifiedAt.get(name) ?? 0) + this.settings.delayMs - Date.now();
-    if (wait > 0) await sleep(wait);
-    this.notifiedAt.set(name, Date.now());
   }
 }
 

@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, test } from 'vitest';
+import { afterEach, beforeAll, expect, test } from 'vitest';
 import { Random } from '../../../src/base/random';
 import { dubbo } from '../../../src/domain/capacity/load/profiles/dubbo';
 import { shuffled } from '../../../src/zk/transport/hosts';
@@ -10,8 +9,9 @@ import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, path, until } from '../engineSupport';
 import { DubboInstance } from './dubboInstance';
 
-// Replays restarts in real time, and counts the bytes that the server sends. The manual's page on
-// what uses ZooKeeper lists the errors that this prints.
+// Replays restarts, and counts the bytes that a real server sends. The clock is simulated, because
+// in real time, a busy machine rereads late and so covers several changes with one read. The
+// manual's page on what uses ZooKeeper lists the errors that this prints.
 
 /** Every instance starts at a random time within this window. */
 const WINDOW_MS = 60_000;
@@ -49,7 +49,7 @@ let server: ZkServer;
 beforeAll(async () => {
   server = await emptyServer();
 });
-afterAll(closeAll);
+afterEach(closeAll);
 
 /** Starts all instances below the chroot, and returns what the server sent until all were current. */
 async function replay(chroot: string, { sizes, offered, used, delaySeconds }: Shape) {
@@ -65,27 +65,33 @@ async function replay(chroot: string, { sizes, offered, used, delaySeconds }: Sh
   const interfaces = applications.flatMap(({ offers }) => offers);
   await createFolders(chroot, interfaces);
 
+  const starts = applications.flatMap(({ size, application, offers }, index) =>
+    Array.from({ length: size }, (_, n) => {
+      const others = interfaces.filter((name) => !offers.includes(name));
+      const uses = shuffled(others, () => random.next()).slice(0, used);
+      const address = `10.20.${index}.${n}`;
+      const at = random.next() * WINDOW_MS;
+      return { at, application, address, offers, uses, delayMs: delaySeconds * 1000 };
+    }),
+  );
+
   const proxy = await startProxy(server);
   try {
-    const instances = await Promise.all(
-      applications.flatMap(({ size, application, offers }, index) =>
-        Array.from({ length: size }, async (_, n) => {
-          const others = interfaces.filter((name) => !offers.includes(name));
-          const uses = shuffled(others, () => random.next()).slice(0, used);
-          await sleep(random.next() * WINDOW_MS);
-          const address = `10.20.${index}.${n}`;
-          const settings = { application, address, offers, uses, delayMs: delaySeconds * 1000 };
-          return DubboInstance.start(proxy.connectString + chroot, settings);
-        }),
-      ),
-    );
+    const instances: DubboInstance[] = [];
+    const runUntil = (time: number) => Promise.all(instances.map((one) => one.runUntil(time)));
+    for (const { at, ...next } of starts.toSorted((a, b) => a.at - b.at)) {
+      await runUntil(at);
+      instances.push(await DubboInstance.start(proxy.connectString + chroot, next));
+      await until('its consumers are notified', () =>
+        instances.every(({ settings, changed }) =>
+          next.offers.every((name) => !settings.uses.includes(name) || changed.includes(name)),
+        ),
+      );
+    }
+    await runUntil(Infinity);
     const sizeOf = (name: string) => applications.find((a) => a.offers.includes(name))?.size;
-    await until('every consumer knows every provider', () =>
-      instances.every(({ settings, providers }) =>
-        settings.uses.every((name) => providers.get(name) === sizeOf(name)),
-      ),
-    );
-    await Promise.all(instances.map(({ events }) => events));
+    for (const { settings, providers } of instances)
+      expect(settings.uses.map((name) => providers.get(name))).toEqual(settings.uses.map(sizeOf));
     return { bytes: proxy.bytes.client, requests: proxy.requests };
   } finally {
     proxy.stop();
@@ -104,10 +110,10 @@ async function createFolders(chroot: string, interfaces: readonly string[]): Pro
   );
 }
 
-test.concurrent.for(Object.entries(SHAPES))(
+test.for(Object.entries(SHAPES))(
   'the reads and bytes of a restart are within 30% of the model: %s',
-  { timeout: 3 * WINDOW_MS },
-  async ([title, shape], { expect }) => {
+  { timeout: 600_000 },
+  async ([title, shape]) => {
     const { sizes, offered, used, delaySeconds } = shape;
     const sent = await replay(`/${title.replaceAll(/\W/g, '')}`, shape);
     const model = dubbo.load({
