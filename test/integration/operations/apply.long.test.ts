@@ -221,6 +221,10 @@ describe('zkw apply', { timeout: 600_000 }, () => {
   });
 
   it('finishes without that leader once its host is declared gone, and survives its return', async () => {
+    // Before 3.9.3, a follower that loses its leader can log transactions twice (ZOOKEEPER-4712),
+    // and the digest mismatches that follow stop a rollout.
+    vi.stubEnv('ZKW_ZOOKEEPER', '3.9');
+    onTestFinished(() => void vi.unstubAllEnvs());
     const { site, finish } = await startBusySite();
     const { leader, apply } = await growAndFail(site);
     const { before } = site.hooks;
