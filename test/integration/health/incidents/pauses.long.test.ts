@@ -15,9 +15,15 @@ describe('pauses and expired sessions', () => {
       extraConfig: { ...PRODUCTION, 'jvm.pause.monitor': isOn },
     });
     await openSessions(ensemble.connectString, 90, 10_000);
+    // A waking leader expires sessions in one thread while others renew those that have reconnected,
+    // so any number of them can survive. Clients that can't reconnect ensure a mass expiration.
+    const proxy = await startProxy(leader);
+    onTestFinished(() => proxy.stop());
+    await openSessions(proxy.connectString, 30, 10_000);
     const health = await watch(ensemble.connectString);
     await health.samples(2);
     const pausing = pause(leader, 15_000);
+    proxy.stop();
     const stalled = await health.waitFor('server-paused', 'error');
     expect(stalled.servers).toEqual([leader.connectString]);
     await pausing;
