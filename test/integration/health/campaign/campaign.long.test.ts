@@ -142,8 +142,14 @@ function score(plan: Plan, truth: Truth, checked: Checked): string {
     if (first) return isBlamed ? 'right' : `wrong: the oracle doesn't share ${first.rule}`;
     return plan.access === 'all' ? 'wrong: no finding with every address' : 'right';
   }
-  if (plan.access === 'one' && truth.servers[plan.entry - 1]?.mode === 'standalone')
-    return 'unscored: the only address is a standalone server that names no others';
+  // A standalone server names no others. It may pass if it takes writes, but not as an ensemble.
+  const entry = truth.servers[plan.entry - 1];
+  if (plan.access === 'one' && entry?.mode === 'standalone' && entry.writeMs !== null) {
+    const { evidence } = claims.find(({ id }) => id === 'all-present') ?? {};
+    return String(evidence).includes('standalone')
+      ? 'right'
+      : 'wrong: a standalone server passed as an ensemble';
+  }
   const counts = new Set(truth.servers.map(({ count }) => count).filter((n) => n !== null));
   const hasDigests = plan.words === '*' && plan.variant['digest.enabled'] !== false;
   if (broken.join() === 'same-data' && counts.size === 1 && !hasDigests) {

@@ -40,7 +40,11 @@ export interface Truth {
   /** Whether writes are fast, or slow, through every server that takes them. */
   readonly pace: 'fast' | 'slow' | 'unclear';
   readonly blamed: readonly number[];
-  readonly servers: readonly { readonly mode: string; readonly count: number | null }[];
+  readonly servers: readonly {
+    readonly mode: string;
+    readonly count: number | null;
+    readonly writeMs: number | null;
+  }[];
 }
 
 /** The exit code and the output of `zkw check --json`. */
