@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { ZkClient } from '../../../src/zk/api/client';
 import { ClickHouseServer } from '../../tools/applications/clickHouse';
 import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs';
-import { closeAll, connected } from '../engineSupport';
+import { closeAll, connected, path, text, until } from '../engineSupport';
 import { zkwInProcess } from '../zkwProcess';
 import { eventually, SCENARIO_MS } from './diagnosis';
 import { readSubtree, revert, tamper } from './tampering';
@@ -34,6 +34,37 @@ const expectRows = () =>
     expect(await Promise.all(servers.map(readRows))).toEqual([rows, rows]);
   });
 
+/**
+ * Finishes a task that would drop the rows if it ran again. The servers take turns, because
+ * ClickHouse 18 checks whether a task was executed before it takes the task's lock. A server that
+ * is slow in between repeats the task, fails to record that, and never runs another.
+ */
+async function finishDropTask(): Promise<void> {
+  const leads = async (server: ClickHouseServer) =>
+    (await server.query(`SELECT is_leader FROM system.replicas WHERE table = 't${tables}'`)) ===
+    '1';
+  await until('a replica leads', async () => (await leads(r1)) || leads(r2));
+  const [leader, follower] = (await leads(r1)) ? [r1, r2] : [r2, r1];
+  follower.signal('SIGSTOP');
+  try {
+    await leader.query(`ALTER TABLE ${table()} ON CLUSTER all DROP PARTITION ID 'all'`, {
+      distributed_ddl_task_timeout: '0',
+    });
+    await expectNewestTaskDoneBy(1);
+  } finally {
+    follower.signal('SIGCONT');
+  }
+  await expectNewestTaskDoneBy(2);
+}
+
+async function expectNewestTaskDoneBy(count: number): Promise<void> {
+  const { names } = await client.getChildren(path(TASKS));
+  const task = names.toSorted().findLast((name) => name.startsWith('query-'));
+  const readCodes = async () =>
+    (await readSubtree(client, `${TASKS}/${task}/finished`)).slice(1).map(({ data }) => text(data));
+  await eventually(async () => expect(await readCodes()).toEqual(Array(count).fill('0\n')));
+}
+
 /** Creates a table with a finished task and mutation, and a part that `r2` has yet to fetch. */
 async function createTable(): Promise<void> {
   tables++;
@@ -46,8 +77,7 @@ async function createTable(): Promise<void> {
       await r1.query(`SELECT active_replicas FROM system.replicas WHERE table = 't${tables}'`),
     ).toBe('2'),
   );
-  // Running this task again would drop the rows.
-  await r1.query(`ALTER TABLE ${table()} ON CLUSTER all DROP PARTITION ID 'all'`);
+  await finishDropTask();
   await insert(r1, 1);
   await r1.query(`INSERT INTO ${table()} VALUES (2, 'draft')`);
   ids.push(2);
