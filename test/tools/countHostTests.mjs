@@ -7,7 +7,10 @@ import { compileFunction } from 'node:vm';
 
 /** Stands in for the VS Code API while a file only declares its tests. @type {any} */
 const anything = new Proxy(function () {}, {
-  get: (_, name) => (name === Symbol.toPrimitive ? () => '' : anything),
+  get: (_, name) => {
+    if (name === Symbol.toPrimitive) return () => '';
+    return /path$/i.test(String(name)) ? '' : anything;
+  },
   getPrototypeOf: () => anything,
   apply: () => anything,
   construct: () => anything,

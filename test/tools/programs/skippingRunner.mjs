@@ -9,17 +9,33 @@ import { requirePrograms } from './provide.mjs';
  * each test's `meta.missing` for the summary.
  */
 export default class SkippingRunner extends TestRunner {
-  /** @param {import('vitest').RunnerTestFile[]} files */
-  async onCollected(files) {
-    for (const file of files) {
-      const needs = listNeeds(file.filepath);
+  /** The needs that the current file can't meet. @type {ReturnType<typeof listNeeds>} */
+  #unmet = [];
+
+  /** @override @param {string} file @param {'collect' | 'setup'} source */
+  async importFile(file, source) {
+    if (source === 'collect') {
+      const needs = listNeeds(file);
       // In such a suite, the servers of every test have this version.
       if (process.env['ZKW_ZOOKEEPER'] === '3.9')
         needs.push({ program: 'ZooKeeper 3.9', title: '' });
       const missing = await findMissing(needs.map(({ program }) => program));
-      const unmet = needs.filter(({ program }) => missing.includes(program));
-      if (unmet.length > 0) skip(file, unmet);
+      this.#unmet = needs.filter(({ program }) => missing.includes(program));
     }
+    return super.importFile(file, source);
+  }
+
+  /**
+   * Vitest calls this when a test is declared, which is early enough for its report.
+   * @override
+   * @param {import('vitest').TestContext} context
+   */
+  extendTaskContext(context) {
+    const { task } = context;
+    const own = this.#unmet.filter(({ title }) => task.fullTestName.includes(title));
+    const missing = [...new Set(own.map(({ program }) => program))];
+    if (missing.length > 0) Object.assign(task, { mode: 'skip', meta: { missing } });
+    return super.extendTaskContext(context);
   }
 }
 
@@ -33,21 +49,4 @@ async function findMissing(programs) {
   if (known !== undefined) return known.split(',');
   await requirePrograms(programs);
   return [];
-}
-
-/**
- * @param {import('vitest').RunnerTask} task
- * @param {ReturnType<typeof listNeeds>} unmet
- */
-function skip(task, unmet) {
-  if (task.mode === 'skip' || task.result?.state === 'fail') return;
-  if (task.type === 'suite') {
-    for (const child of task.tasks) skip(child, unmet);
-    if (task.tasks.every(({ mode }) => mode === 'skip')) task.mode = 'skip';
-    return;
-  }
-  const own = unmet.filter(({ title }) => task.fullTestName.includes(title));
-  if (own.length === 0) return;
-  task.mode = 'skip';
-  Object.assign(task.meta, { missing: [...new Set(own.map(({ program }) => program))] });
 }
