@@ -232,10 +232,12 @@ export class Workbench {
     return join(this.parts.userDataDir, 'data', 'User', 'settings.json');
   }
 
-  /** Lists VS Code's hot exit backups, which it writes about a second after an edit. */
-  backups(): Promise<string[]> {
+  /** Reads VS Code's hot exit backups, which it writes about a second after an edit. */
+  async backups(): Promise<string[]> {
     const folder = join(this.parts.userDataDir, 'data', 'User', 'Backups');
-    return readdir(folder, { recursive: true }).catch(() => []);
+    const paths = await readdir(folder, { recursive: true }).catch(() => []);
+    // The list includes folders, and backups that have just been discarded.
+    return Promise.all(paths.map((path) => readFile(join(folder, path), 'utf8').catch(() => '')));
   }
 
   async setTheme(name: ThemeName): Promise<void> {

@@ -86,6 +86,10 @@ export const restored = (scene: () => Scene) =>
       await workbench.type('mine', 'Control+A');
       await open('app.json');
       await expect.poll(text).toBe('{"port": 8080}');
+      // Until the backup exists, a browser asks whether to leave the page, and the test would agree.
+      await expect
+        .poll(() => workbench.backups())
+        .toContainEqual(expect.stringMatching(/\/unsaved\b.*\nmine$/));
       await workbench.reload();
     });
 
