@@ -2,7 +2,6 @@
 /** Runs suites in parallel, with output that reads as if they had run sequentially. */
 
 import { spawn } from 'node:child_process';
-import { constants, setPriority } from 'node:os';
 import { provide } from './programs/provide.mjs';
 import { broken, PROJECT } from './suites.mjs';
 
@@ -55,7 +54,6 @@ async function prepare(run) {
 }
 
 /**
- * CPU-bound suites get a lower priority, so they don't delay tests that depend on timers or windows.
  * @param {Run} run
  * @param {Missing} missing
  * @param {boolean} isKept whether the output is buffered until the suite finishes
@@ -69,9 +67,6 @@ async function runSuite({ name, suite, filters }, missing, isKept) {
     stdio: ['ignore', isKept ? 'pipe' : 'inherit', isKept ? 'pipe' : 'inherit'],
     env: { ...process.env, ...env, ZKW_MISSING: Object.keys(missing).join() },
   });
-  if (isKept && !suite.waits && child.pid) {
-    setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
-  }
   /** @type {Buffer[]} */
   const kept = [];
   for (const stream of [child.stdout, child.stderr]) stream?.on('data', (data) => kept.push(data));

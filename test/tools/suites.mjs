@@ -61,8 +61,7 @@ export const UI_FEATURES = [
  * @typedef {object} Suite
  * @property {string} name
  * @property {'check' | 'tests' | 'long'} group `long` suites run only when requested explicitly
- * @property {boolean} waits whether it mostly waits for servers and windows instead of using the
- *   CPU
+ * @property {boolean} needsBuild false if it runs from the sources alone
  * @property {(filters: readonly string[]) => string[]} files the test files that the filters select
  * @property {(filters: readonly string[]) => ProgramName[]} programs the programs of those files
  * @property {(filters: readonly string[], missing: string[]) => Result} [skip] the result of a
@@ -97,7 +96,7 @@ export const SUITES = [
     (file) => VERSIONED.test(file) || (isLong() && LESS_VERSIONED.test(file)),
     ['ZooKeeper 3.9'],
   ),
-  { ...vitest('unit'), waits: false, programs: () => [] },
+  { ...vitest('unit'), needsBuild: false, programs: () => [] },
   // The linter also reports type errors, so `npm run typecheck` would only repeat it.
   check('lint', 'run -s lint'),
   check('format', 'run -s format -- --check'),
@@ -114,7 +113,7 @@ function check(name, command) {
   return {
     name,
     group: 'check',
-    waits: false,
+    needsBuild: false,
     files: () => [],
     programs: () => [],
     command: () => ({ program: 'npm', args: command.split(' ') }),
@@ -144,7 +143,7 @@ function vitest(name, includes = () => true, shared = []) {
   return {
     name,
     group: 'tests',
-    waits: true,
+    needsBuild: true,
     files,
     programs: (filters) => [...programsOf(files(filters)), ...shared],
     command: (filters) => ({
@@ -199,7 +198,7 @@ function host(name, version) {
   return {
     name,
     group: 'tests',
-    waits: true,
+    needsBuild: true,
     files,
     programs: (filters) => [
       ...programsOf(files(filters)),

@@ -51,8 +51,7 @@ const runs = isInParts ? selectParts(args.slice(1)) : selectSuites(args);
 await ensureModules();
 rmSync(REPORTS, { recursive: true, force: true });
 mkdirSync(REPORTS, { recursive: true });
-// CPU-bound suites run from source and don't need a build.
-if (runs.some(({ suite }) => suite.waits)) {
+if (runs.some(({ suite }) => suite.needsBuild)) {
   const build = spawnSync(process.execPath, ['esbuild.mjs'], { cwd: PROJECT, stdio: 'inherit' });
   if (build.status !== 0) {
     console.log('0 passed, 1 failed');
