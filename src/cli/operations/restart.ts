@@ -1,8 +1,18 @@
 import * as l10n from '@vscode/l10n';
-import { restartTarget } from '../../services/operations/rollout/options';
-import { defineCommand, EXIT } from '../shared/command';
+import { defineCommand, EXIT, type OptionTable } from '../shared/command';
+import { CONFIRM_OPTION } from '../shared/confirmation';
 import { CONNECTION } from '../shared/ensemble';
-import { ROLLOUT_OPTIONS, runRolloutCommand } from './rolloutCommand';
+import { ROLLOUT_OPTIONS, runRolloutCommand, withServers } from './rolloutCommand';
+
+const options = {
+  ...ROLLOUT_OPTIONS,
+  kubectl: { type: 'boolean', help: l10n.t('restart a StatefulSet’s pods, through kubectl') },
+  'allow-degraded': {
+    type: 'boolean',
+    group: CONFIRM_OPTION.confirm.group,
+    help: l10n.t('restart while a voter is down, if a quorum remains'),
+  },
+} as const;
 
 export const command = defineCommand({
   summary: l10n.t('Restart the servers one at a time, the leader last'),
@@ -18,13 +28,35 @@ export const command = defineCommand({
       help: l10n.t('a server’s ID, host or address (default: all)'),
     },
   ],
-  options: ROLLOUT_OPTIONS,
+  options,
   examples: {
     'zkw restart zk1:2181 2': l10n.t('Check whether server 2 can be restarted now'),
     "zkw restart prod --apply --run 'ssh {host} sudo systemctl restart zookeeper' --confirm prod":
       l10n.t('Restart all servers over SSH'),
   },
   errorCode: EXIT.inconclusive,
-  run: ({ connection, server }, values) =>
-    runRolloutCommand(connection, values, () => ({ target: restartTarget(server) })),
+  run({ connection, server: only }, values) {
+    const formatRest = (ids: readonly number[]): string =>
+      ['zkw', 'restart', connection, ...ids.map(String), ...listFlags(options, values)]
+        .map(quote)
+        .join(' ');
+    return withServers(connection, values, (context) =>
+      runRolloutCommand(context, values, { only, formatRest }),
+    );
+  },
 });
+
+/** Returns the words that give these values. No option holds a secret. */
+const listFlags = (
+  table: OptionTable,
+  values: Readonly<Record<string, string | boolean | string[]>>,
+): string[] =>
+  Object.entries(table).flatMap(([name, spec]) =>
+    [values[name] ?? []].flat().flatMap((value) => {
+      if (spec.type === 'boolean') return value ? `--${name}` : [];
+      return value === spec.default ? [] : [`--${name}`, `${value}`];
+    }),
+  );
+
+const quote = (word: string): string =>
+  /^[\w.,:/@=-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;

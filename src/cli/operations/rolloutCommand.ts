@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
 import { parseQuantity, SECONDS } from '../../domain/common/quantity';
 import { modelEnsemble } from '../../domain/health/monitoring/ensembleModel';
-import type { RolloutOutcome, RolloutPreview } from '../../domain/operations/rollout/progress';
+import type { RolloutPreview } from '../../domain/operations/rollout/progress';
 import { describeStep } from '../../domain/rollout/steps';
 import type { EnsembleSampler } from '../../services/health/monitor/sampler';
 import {
@@ -15,7 +15,7 @@ import {
 import type { RolloutDriver } from '../../services/operations/rollout/driver';
 import { findFollowUp } from '../../services/operations/rollout/ending';
 import { KubectlDriver } from '../../services/operations/rollout/kubectlDriver';
-import type { RolloutOptions, RolloutTarget } from '../../services/operations/rollout/options';
+import type { RolloutOptions, RolloutRisk } from '../../services/operations/rollout/options';
 import { findPodGroup, type PodGroup } from '../../services/operations/rollout/podEnsemble';
 import { previewRollout } from '../../services/operations/rollout/preview';
 import { runRollout } from '../../services/operations/rollout/rollout';
@@ -42,17 +42,13 @@ import {
   formatEnding,
 } from './rolloutOutput';
 
-/** The options that `zkw restart` and `zkw apply` share. */
+/** The options that `zkw restart` and `zkw members` share. */
 export const ROLLOUT_OPTIONS = {
-  apply: { type: 'boolean', help: l10n.t('carry out the steps, with --run or --kubectl') },
+  apply: { type: 'boolean', help: l10n.t('carry out the steps') },
   run: {
     type: 'string',
     value: 'command',
     help: l10n.t('run this for each step, with {0} filled in', '{host} {id} {action} {servers}'),
-  },
-  kubectl: {
-    type: 'boolean',
-    help: l10n.t('act on the pods of our kubernetes.yml, through kubectl'),
   },
   manual: { type: 'boolean', help: l10n.t('print each step, and wait until the servers show it') },
   'log-command': {
@@ -72,7 +68,6 @@ export const ROLLOUT_OPTIONS = {
     value: 'time',
     help: l10n.t('how long to watch the first server, and at the end all of them (default: 60s)'),
   },
-  'start-over': { type: 'boolean', help: l10n.t('do not continue an unfinished rollout') },
   ...JSON_OPTION,
   ...CONFIRM_OPTION,
   'allow-outage': {
@@ -83,18 +78,20 @@ export const ROLLOUT_OPTIONS = {
   'allow-unlocked': {
     type: 'boolean',
     group: CONFIRM_OPTION.confirm.group,
-    help: l10n.t('go ahead without the lock, or after an unfinished step'),
+    help: l10n.t('go ahead if the lock can’t be created'),
   },
   ...ENSEMBLE_OPTIONS,
 } as const;
 
-export type RolloutValues = OptionValues<typeof ROLLOUT_OPTIONS>;
+export type RolloutValues = OptionValues<typeof ROLLOUT_OPTIONS> & {
+  readonly kubectl?: boolean;
+  readonly 'allow-degraded'?: boolean;
+};
 
 /** A command's own part of the shared flow. */
-export interface RolloutJob {
-  readonly target: RolloutTarget;
-  /** Replaces `--run` and `--manual`. */
-  readonly driver?: RolloutDriver | undefined;
+export interface RolloutJob extends Pick<RolloutOptions, 'resize' | 'only'> {
+  /** Returns the command line that restarts these servers. */
+  readonly formatRest?: (ids: readonly number[]) => string;
   /** More properties for `--json`. */
   readonly json?: object;
   /** The questions before the first step, keyed by the missing flag that would answer each. */
@@ -105,108 +102,95 @@ export interface RolloutContext {
   readonly sampler: EnsembleSampler;
   readonly client: ZkClient;
   readonly ensemble: Ensemble;
-  /** Set with `--kubectl`. */
-  readonly pods: PodGroup | undefined;
 }
 
 /**
- * Connects and prints the steps. With `--apply` or `--manual`, it also carries them out.
- * @param prepare may print what precedes the steps, or return an exit code to end there
- * @param canRecover whether the command can restore a lost quorum
+ * Prints the steps. With `--apply` or `--manual`, it also carries them out.
  * @returns the exit code. For a preview, it says whether the first step is safe
  */
 export async function runRolloutCommand(
-  connection: string,
+  { sampler, client, ensemble }: RolloutContext,
   values: RolloutValues,
-  prepare: (context: RolloutContext) => Promise<RolloutJob | number> | RolloutJob,
-  { canRecover = false } = {},
+  job: RolloutJob,
 ): Promise<number> {
-  const times = checkOptions(values);
-  const acts = values.apply || values.manual;
-  return withServers(connection, values, canRecover, async (client, ensemble) => {
-    const { connectString, route, link } = ensemble;
-    const sampler = createSampler({ connectString, ...route }, client, link);
-    try {
-      const pods = values.kubectl ? choosePods(sampler) : undefined;
-      const job = await prepare({ sampler, client, ensemble, pods });
-      if (typeof job === 'number') return job;
-      const { target } = job;
-      const isChosen = values.kubectl || values.manual || values.run !== undefined;
-      const ways = isChosen ? [] : await listWays(sampler, { isPlan: target.goal !== undefined });
-      const own = ways.find((way) => way.kind === 'own');
-      if (acts && !isChosen && !own) throw new UsageError(describeWays(ways, target));
-      const given = job.driver ?? (pods && new KubectlDriver(pods)) ?? own?.driver;
-      // A gate judges the named servers themselves, whatever was restarted earlier.
-      const startsOver = values['start-over'] || (!acts && target.only !== undefined);
-      const stableMs = times.stableMs ?? own?.stableMs;
-      const options = { sampler, target, ...times, stableMs, startsOver };
-      const preview = await previewRollout(options, given);
-      await given?.check?.(preview);
-      const printReport = (result?: RolloutOutcome & { connectString: string | undefined }) =>
-        write(formatRolloutJson(preview, job.json, result));
-      if (!values.json) await write(formatPreview(preview, target, acts));
-      if (!target.goal && preview.rows.some(({ phase }) => phase === 'done'))
-        printError(l10n.t('to restart those servers again, add --start-over'));
-      if (!acts) {
-        if (values.json) await printReport();
-        else if (preview.verdict === 'safe')
-          printError(l10n.t('nothing was changed; {0}', describeWays(ways, target)));
-        // An unfinished restart with no steps left says nothing about the next restart.
-        return preview.verdict === 'done' && !target.goal
-          ? EXIT.inconclusive
-          : GATE[preview.verdict];
-      }
-      await confirmChange({ ...values, client, ensemble });
-      // The other hosts come from the servers or from a plan file.
-      const named = [
-        ...ensemble.address.hosts.map(({ host }) => host),
-        ...(values.on ?? '').split(','),
-      ];
-      const others = listTouchedHosts(preview).filter((host) => !named.includes(host));
-      const questions = { ...job.questions };
-      if (!given && values.run !== undefined && others.length > 0)
-        questions[`--on ${others.join()}`] = l10n.t(
-          'Run the command for {0} too?',
-          others.join(', '),
-        );
-      await requireAnswers(questions, preview, values);
-      const confirmed = preview.rows.filter(({ host }) => [...named, ...others].includes(host));
-      const driver = given ?? chooseDriver(confirmed, values, target);
-      const outcome = await act(options, driver, values);
-      const followUp = await findFollowUp(options, preview, outcome);
-      await (values.json
-        ? printReport({ ...outcome, connectString: followUp?.connectString })
-        : write(formatOutcome(outcome) + formatEnding(outcome, followUp, ensemble)));
-      return outcome.ending === 'done' ? EXIT.ok : EXIT.failed;
-    } finally {
-      sampler.dispose();
-    }
-  });
+  const { resize, only } = job;
+  const [acts, isResize] = [values.apply || values.manual, resize !== undefined];
+  const isChosen = values.kubectl === true || values.manual || values.run !== undefined;
+  const ways = isChosen ? [] : await listWays(sampler, { isResize });
+  const own = ways.find((way) => way.kind === 'own');
+  if (acts && !isChosen && !own) throw new UsageError(describeWays(ways, isResize));
+  const given = values.kubectl ? new KubectlDriver(choosePods(sampler)) : own?.driver;
+  const { stepTimeoutMs, stableMs = own?.stableMs } = checkOptions(values);
+  const options = { sampler, resize, only, stepTimeoutMs, stableMs };
+  const preview = await previewRollout(options, given);
+  await given?.check?.(preview);
+  if (!values.json) await write(formatPreview(preview, acts));
+  if (!acts) {
+    if (values.json) await write(formatRolloutJson(preview, job.json));
+    else if (preview.verdict === 'safe' || preview.verdict === 'consent')
+      printError(l10n.t('nothing was changed; {0}', describeWays(ways, isResize)));
+    // A restart has no steps only if it names no member.
+    return preview.verdict === 'done' && !resize ? EXIT.inconclusive : GATE[preview.verdict];
+  }
+  await confirmChange({ ...values, client, ensemble });
+  // The other hosts come from the servers.
+  const named = [
+    ...ensemble.address.hosts.map(({ host }) => host),
+    ...(values.on ?? '').split(','),
+    ...(only ?? []),
+  ];
+  const others = listTouchedHosts(preview).filter((host) => !named.includes(host));
+  const questions = { ...job.questions };
+  if (values.run !== undefined && others.length > 0)
+    questions[`--on ${others.join()}`] = l10n.t('Run the command for {0} too?', others.join(', '));
+  await requireAnswers(questions, preview, values);
+  const confirmed = preview.rows.filter(({ host }) => [...named, ...others].includes(host));
+  const outcome = await act(options, given ?? chooseDriver(confirmed, values, isResize), values);
+  const followUp = await findFollowUp(options, outcome);
+  if (values.json) {
+    const result = { ...outcome, connectString: followUp?.connectString };
+    await write(formatRolloutJson(preview, job.json, result));
+  } else {
+    await write(formatOutcome(outcome) + formatEnding(outcome, followUp, ensemble));
+    const rest = outcome.rest.length > 0 && job.formatRest?.(outcome.rest);
+    if (rest) await write(`${l10n.t('To restart the rest, run:')}\n  ${rest}\n`);
+  }
+  return outcome.ending === 'done' ? EXIT.ok : EXIT.failed;
 }
 
-/** Like `withEnsemble`, but a resize goes on without a session if the servers have no quorum. */
-async function withServers<T>(
+/**
+ * Checks the options and connects.
+ * @param canRecover goes on without a session if the servers have no quorum, as a resize can
+ */
+export async function withServers(
   connection: string,
   values: RolloutValues,
-  canRecover: boolean,
-  task: (client: ZkClient, ensemble: Ensemble) => Promise<T>,
-): Promise<T> {
+  task: (context: RolloutContext) => Promise<number>,
+  { canRecover = false } = {},
+): Promise<number> {
+  checkOptions(values);
   const found = await resolveEnsemble(connection, values);
   // A session in read-only mode would hide that the quorum is lost.
   const ensemble = { ...found, link: { ...found.link, allowReadOnly: false } };
-  let wasConnected = false as boolean;
+  const { connectString, route, link } = ensemble;
+  let sampler = undefined as EnsembleSampler | undefined;
+  const open = (client: ZkClient): RolloutContext => {
+    sampler = createSampler({ connectString, ...route }, client, link);
+    return { sampler, client, ensemble };
+  };
   try {
-    return await withClient(ensemble, (client) => ((wasConnected = true), task(client, ensemble)));
+    return await withClient(ensemble, (client) => task(open(client)));
   } catch (error) {
-    if (wasConnected || isUsageFailure(error) || !canRecover) throw error;
-    const { connectString, route } = ensemble;
+    if (sampler || isUsageFailure(error) || !canRecover) throw error;
     const client = createNodeClient({ connectString });
     await client.close();
-    const sampler = createSampler({ connectString, ...route }, client);
-    const { sample } = await sampler.sampleNow().finally(() => sampler.dispose());
+    const context = open(client);
+    const { sample } = await context.sampler.sampleNow();
     const isRunning = sample.members.some(({ kind }) => kind === 'notServing');
     if (!isRunning || modelEnsemble(sample).hasQuorum) throw error;
-    return task(client, ensemble);
+    return await task(context);
+  } finally {
+    sampler?.dispose();
   }
 }
 
@@ -219,17 +203,17 @@ const GATE = {
 } as const;
 
 /** Names the flags of each way. If the user has already chosen one, only `--apply` is missing. */
-function describeWays(ways: readonly RolloutWay[], { goal }: RolloutTarget): string {
+function describeWays(ways: readonly RolloutWay[], isResize: boolean): string {
   const flags = {
     own: '--apply',
     guided: '--manual',
     kubectl: '--apply --kubectl',
-    command: `--apply --run '${exampleCommand(goal !== undefined)}'`,
+    command: `--apply --run '${exampleCommand(isResize)}'`,
   };
   return l10n.t('to act, add {0}', ways.map(({ kind }) => flags[kind]).join(' | ') || '--apply');
 }
 
-/** Checks the options before connecting, and returns the times that they set. */
+/** Checks the options, and returns the times that they set. */
 function checkOptions({
   run,
   'log-command': logCommand,
@@ -285,14 +269,14 @@ async function requireAnswers(
 function chooseDriver(
   confirmed: RolloutPreview['rows'],
   { run, 'log-command': logCommand }: RolloutValues,
-  { goal }: RolloutTarget,
+  isResize: boolean,
 ): RolloutDriver {
   if (run === undefined) {
     return {
       isManual: true,
       act(action) {
         const { step, host, change } = action;
-        const what = `${describeStep(step, goal !== undefined)} (${host})`;
+        const what = `${describeStep(step, isResize)} (${host})`;
         printError(
           l10n.t('your turn: {0}. Waiting for the servers to show it; Ctrl+C stops', what),
         );
@@ -306,24 +290,25 @@ function chooseDriver(
 }
 
 async function act(options: RolloutOptions, driver: RolloutDriver, values: RolloutValues) {
-  const interrupt = new AbortController();
-  const abort = (): void => interrupt.abort();
-  process.once('SIGINT', abort).once('SIGTERM', abort);
-  const onProgress = createProgressPrinter(driver);
-  const ask = async (consent: 'outage' | 'unlocked', risk: string) => {
-    if (values[`allow-${consent}`]) return true;
-    if (await askYesNo(l10n.t('{0} Go ahead?', risk))) return true;
-    printError(`${risk} ${l10n.t('To go ahead, add {0}.', `--allow-${consent}`)}`);
-    return false;
+  const [stop, abort] = [new AbortController(), new AbortController()];
+  const interrupt = (): void => {
+    if (stop.signal.aborted) return abort.abort();
+    printError(l10n.t('stopping after this step; press Ctrl+C again to exit at once'));
+    stop.abort();
   };
-  const askConsent = (risk: string) => ask('outage', risk);
-  const askUnlocked = (risk: string) => ask('unlocked', risk);
+  process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
+  const askConsent = async (risk: RolloutRisk, text: string) => {
+    if (values[`allow-${risk}`]) return true;
+    if (await askYesNo(l10n.t('{0} Go ahead?', text))) return true;
+    throw new UsageError(`${text} ${l10n.t('To go ahead, add {0}.', `--allow-${risk}`)}`);
+  };
+  const onProgress = createProgressPrinter(driver);
   try {
     return await runRollout(
-      { ...options, signal: interrupt.signal, onProgress, askConsent, askUnlocked },
+      { ...options, stopSignal: stop.signal, signal: abort.signal, onProgress, askConsent },
       driver,
     );
   } finally {
-    process.off('SIGINT', abort).off('SIGTERM', abort);
+    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
   }
 }

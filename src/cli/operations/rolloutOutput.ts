@@ -5,11 +5,10 @@ import type {
   RolloutPreview,
   RolloutProgress,
 } from '../../domain/operations/rollout/progress';
-import { listMissing, offerGone } from '../../domain/operations/rollout/rolloutText';
+import { offerGone } from '../../domain/operations/rollout/rolloutText';
 import { describeStep } from '../../domain/rollout/steps';
 import type { RolloutDriver } from '../../services/operations/rollout/driver';
-import { listEvidence } from '../../services/operations/rollout/ending';
-import type { RolloutTarget } from '../../services/operations/rollout/options';
+import { describeVersions, listEvidence } from '../../services/operations/rollout/ending';
 import type { Ensemble } from '../shared/ensemble';
 import { formatName, formatTable, printError, singleLine } from '../shared/output';
 
@@ -53,16 +52,12 @@ export function formatRolloutJson(
  * Formats the steps as a table, followed by the verdict on the first.
  * @param acts whether a rollout follows. It waits for obstacles to pass, and names those that don't
  */
-export function formatPreview(
-  preview: RolloutPreview,
-  { goal }: RolloutTarget,
-  acts: boolean,
-): string {
-  const { remaining, rows, verdict, explanation, warnings, state } = preview;
+export function formatPreview(preview: RolloutPreview, acts: boolean): string {
+  const { remaining, rows, verdict, explanation, warnings, missing, changesLists } = preview;
   const steps = remaining.map((step, at) => {
     const { host = '', text = '' } = rows.find(({ id }) => id === step.id) ?? {};
     const isFirst = remaining.findIndex(({ id }) => id === step.id) === at;
-    const what = describeStep(step, goal !== undefined);
+    const what = describeStep(step, changesLists);
     return [`${at + 1}.`, what, formatName(host), isFirst ? text : ''];
   });
   const answer = {
@@ -73,19 +68,12 @@ export function formatPreview(
     done: l10n.t('No steps are left.'),
   }[verdict];
   const table = steps.length > 0 ? `${formatTable(steps)}\n` : '';
-  const offer = goal?.gone ? offerGone(listMissing(state, goal.gone)) : [];
   const lines =
     acts && (verdict === 'unsafe' || verdict === 'unknown')
       ? [...warnings, l10n.t('Waiting until the first step is safe.')]
       : [answer, ...explanation];
-  return `${table}${[...lines, ...offer].map(singleLine).join('\n')}\n`;
+  return `${table}${[...lines, ...offerGone(missing)].map(singleLine).join('\n')}\n`;
 }
-
-/** Returns the lines that say why a plan can't be applied, set apart from the notes before them. */
-export const formatRefusals = (refusals: readonly string[]): string[] => [
-  l10n.t('Refused. Nothing was changed.'),
-  ...refusals.map((reason) => `  ${singleLine(reason)}`),
-];
 
 /** Formats how a rollout ended, and why. */
 export function formatOutcome({ ending, carriedOut, explanation }: RolloutOutcome): string {
@@ -104,7 +92,13 @@ export function formatEnding(
   followUp: RolloutFollowUp | undefined,
   { name }: Ensemble,
 ): string {
-  const lines = listEvidence(outcome).map(({ title, value }) => l10n.t('{0}: {1}', title, value));
+  const versions = [...describeVersions(outcome)].map(([id, value]) => ({
+    title: l10n.t('Server {0}', outcome.rows.find((row) => row.id === id)?.label ?? id),
+    value,
+  }));
+  const lines = [...versions, ...listEvidence(outcome)].map(({ title, value }) =>
+    l10n.t('{0}: {1}', title, value),
+  );
   if (followUp) {
     const { text, connectString } = followUp;
     const command = l10n.t('To even out the clients, run: {0}', `zkw rebalance ${name}`);

@@ -18,6 +18,14 @@ export const isInSync = ({ status }: RolloutServer): boolean =>
 export const holdQuorum = (servers: RolloutState, list: RolloutMembership): boolean =>
   servers.filter(({ id }) => votesIn(list, id)).length >= majority(voterIds(list).length);
 
+/** Whether a server leads, and can go on. It keeps its role for a moment after losing its quorum. */
+export function hasLeader(state: RolloutState): boolean {
+  const rest = state.filter(({ status }) => status !== 'down');
+  return state.some(
+    ({ status, list }) => status === 'leading' && (!list || holdQuorum(rest, list)),
+  );
+}
+
 /** Whether the server votes by its own list. An observer never acknowledges a write. */
 export const isOwnVoter = ({ id, list }: RolloutServer): boolean => votesIn(list, id);
 

@@ -36,7 +36,7 @@ export function nextStep(seen: RolloutState, goal: RolloutGoal): NextStep {
     );
   }
   const state = seen.map((server): RolloutServer =>
-    isGone(server, goal) ? { ...server, status: 'down' } : server,
+    isLeftOut(server, goal) ? { ...server, status: 'down' } : server,
   );
   if (voterIds(goal.membership).length === 0) return blocked(l10n.t('The goal has no voters.'));
   const absent = goal.membership.find(({ id }) => !state.some((server) => server.id === id));
@@ -64,10 +64,37 @@ export function nextStep(seen: RolloutState, goal: RolloutGoal): NextStep {
       isServerUp(server) && !isRelevant(server) && !isListed(server.id, state, leader, goal),
   );
   if (dropped) return stop(dropped);
-  return (goal.method === 'reconfig' ? byReconfig : byRestarts)(state, leader, goal);
+  const replacing = bringInReplacement(state, leader, goal);
+  return replacing ?? (goal.method === 'reconfig' ? byReconfig : byRestarts)(state, leader, goal);
 }
 
 const isGone = ({ id }: RolloutServer, { gone = [] }: RolloutGoal): boolean => gone.includes(id);
+
+/** Whether the rollout takes no step on the server, and counts it as down. */
+const isLeftOut = (server: RolloutServer, goal: RolloutGoal): boolean =>
+  isGone(server, goal) || (goal.skipped?.includes(server.id) === true && !isServerUp(server));
+
+/**
+ * Returns the next step until a replacement has synced. It votes from its first start, without any
+ * data, so every other voter must be in sync then, and none may restart.
+ */
+function bringInReplacement(
+  state: RolloutState,
+  leader: Leader,
+  goal: RolloutGoal,
+): NextStep | undefined {
+  const server = state.find(({ id }) => id === goal.replaced);
+  if (!server || isInSync(server)) return undefined;
+  const missing = state.find(
+    (other) => other !== server && votesIn(leader.list, other.id) && !isInSync(other),
+  );
+  if (missing) return isServerUp(missing) ? waitFor(missing) : startFirst(missing);
+  const list = goal.membership;
+  // A new server adopts the committed list, and would then try to listen on the old address.
+  if (goal.method === 'reconfig' && !isSameList(leader.list, list))
+    return { kind: 'step', step: { action: 'reconfig', id: server.id, label: server.label, list } };
+  return isServerUp(server) ? waitFor(server) : run(server, list);
+}
 
 /** Whether a member that matters may still have the server in its list. */
 function isListed(id: number, state: RolloutState, leader: Leader, goal: RolloutGoal): boolean {
@@ -175,7 +202,9 @@ function roll(
   target: RolloutGoal,
 ): NextStep {
   const goal = target.membership;
-  const members = state.filter((server) => hasMember(list, server.id) && !isGone(server, target));
+  const members = state.filter(
+    (server) => hasMember(list, server.id) && !isLeftOut(server, target),
+  );
   const isChanging =
     !isSameList(leader.list, goal) ||
     members.some((server) => server.list && !isSameList(server.list, goal));
@@ -195,7 +224,7 @@ function roll(
   const down = members.find(
     (server) => !isServerUp(server) && !isDue(server) && votesIn(list, server.id),
   );
-  if (down) return blocked(l10n.t('Server {0} is down. Start it first.', down.label));
+  if (down) return startFirst(down);
 
   const order = (server: RolloutServer): number => {
     const isVoter = votesIn(list, server.id);
@@ -205,8 +234,20 @@ function roll(
     if (server.id === leader.id) return 3;
     return isVoter ? 2 : 1;
   };
-  const [next] = members.filter(isDue).sort((a, b) => order(a) - order(b));
+  const due = members.filter(isDue).sort((a, b) => order(a) - order(b));
+  const [next] = due;
   if (!next) return { kind: 'done' };
+  // Starting a skipped voter would avoid the outage, so no consent is offered for one.
+  const skipped = state.find(
+    (server) =>
+      target.skipped?.includes(server.id) && votesIn(list, server.id) && !isServerUp(server),
+  );
+  const isNeeded = (server: RolloutServer): boolean =>
+    !holdQuorum(
+      state.filter((other) => other !== server && isInSync(other)),
+      list,
+    );
+  if (skipped && isInSync(next) && due.some(isNeeded)) return startFirst(skipped);
   // A server ignores a leader outside its list, so a departing leader first hands over. It can't if
   // the others are no quorum, because it would be elected again.
   const heirs = state.filter((server) => server.id !== leader.id && !isGone(server, target));
@@ -248,7 +289,9 @@ function byReconfig(state: RolloutState, leader: Leader, target: RolloutGoal): N
   }
   const outside = members.find((each) => each.status === 'outside' && hasMember(goal, each.id));
   if (outside) return waitFor(outside);
-  const down = members.find((each) => !isServerUp(each) && hasMember(goal, each.id));
+  const down = members.find(
+    (each) => !isServerUp(each) && hasMember(goal, each.id) && !isLeftOut(each, target),
+  );
   if (down) return run(down, current);
   const list = [
     ...current.filter((member) => member.id !== id),
@@ -310,7 +353,8 @@ function recover(state: RolloutState, target: RolloutGoal): NextStep {
   if (elector && runningVoters.some((each) => canElect(state, each.list ?? []))) {
     return electing(elector.id);
   }
-  if (method === 'reconfig' && stage.isMixed) return noQuorum;
+  // A replacement changes no voters, so its lists are never what keeps servers from electing.
+  if ((method === 'reconfig' && stage.isMixed) || target.replaced !== undefined) return noQuorum;
   const voters = rest.filter(({ id }) => votesIn(list, id));
   // Prefer the running servers: the one that failed may never return.
   const next = holdQuorum(running, list)
@@ -345,6 +389,9 @@ function waitFor({ id, label, status }: Pick<RolloutServer, 'id' | 'label' | 'st
 }
 
 const blocked = (reason: string): NextStep => ({ kind: 'blocked', reason });
+
+const startFirst = ({ label }: RolloutServer): NextStep =>
+  blocked(l10n.t('Server {0} is down. Start it first.', label));
 
 const tooDifferent = (): NextStep =>
   blocked(

@@ -13,10 +13,13 @@ export const hasMember = (list: RolloutMembership, id: number): boolean =>
 export const votesIn = (list: RolloutMembership | undefined, id: number): boolean =>
   list?.some((member) => member.id === id && member.isVoter) === true;
 
-/** Whether both lists have the same servers in the same roles. */
+/** Whether both lists have the same servers in the same roles, at the same addresses. */
 export const isSameList = (a: RolloutMembership | undefined, b: RolloutMembership): boolean =>
   a?.length === b.length &&
-  a.every(({ id, isVoter }, at) => b[at]?.id === id && b[at].isVoter === isVoter);
+  a.every(
+    ({ id, isVoter, hasOldAddress }, at) =>
+      b[at]?.id === id && b[at].isVoter === isVoter && b[at].hasOldAddress === hasOldAddress,
+  );
 
 /**
  * Returns the voters after one change toward the goal. Majorities of n and n + 1 voters always

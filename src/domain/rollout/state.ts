@@ -2,6 +2,8 @@
 export interface RolloutMember {
   readonly id: number;
   readonly isVoter: boolean;
+  /** Set if the entry still leads to the dead host of the server that is being replaced. */
+  readonly hasOldAddress?: boolean;
 }
 
 /** A server list, sorted by ID. */
@@ -40,9 +42,13 @@ export interface RolloutGoal {
   readonly method: 'restarts' | 'reconfig';
   /**
    * The servers whose hosts the user has declared gone for good. None is in `membership`.
-   * Undefined where no host can be, as with pods.
+   * Undefined in a restart or a replacement, which can't drop a member.
    */
   readonly gone?: readonly number[] | undefined;
+  /** The member whose ID passes from a dead host to an empty one. The state describes the new host. */
+  readonly replaced?: number | undefined;
+  /** The members that were down from the start, and are left alone while they stay down. */
+  readonly skipped?: readonly number[] | undefined;
 }
 
 /**

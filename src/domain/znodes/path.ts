@@ -12,8 +12,6 @@ export const SYSTEM = '/zookeeper' as ZPath;
  * it is not a top-level znode, so it is no part of the ensemble's identity.
  */
 export const ROLLOUT_LOCK = '/zookeeper/zkw-rollout' as ZPath;
-/** The persistent znode that outlives the lock while a rollout's command may still stop a server. */
-export const ROLLOUT_STEP = '/zookeeper/zkw-rollout-step' as ZPath;
 
 /** Why a string is not a valid znode path, following ZooKeeper's `PathUtils.validatePath`. */
 export type PathProblem =

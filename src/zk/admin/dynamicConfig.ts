@@ -4,6 +4,7 @@ import {
   readServerEntry,
   type ServerEntry,
   serverId,
+  type ServerLine,
 } from '../../domain/common/serverLine';
 import { readVoteRule, type VoteRule } from '../../domain/health/monitoring/voteGroups';
 import { formatHost, hostsOf, type HostPort } from '../api/connectString';
@@ -18,6 +19,8 @@ export interface ConfiguredMember {
   readonly client: HostPort | undefined;
   /** The client port that the server listens on, regardless of any port forwarding. */
   readonly ownPort: number | undefined;
+  /** Absent for ClickHouse Keeper. */
+  readonly line?: ServerLine;
 }
 
 /** Sanity limit: no real ensemble has more members. */
@@ -31,7 +34,13 @@ export interface DynamicConfig {
   readonly members: readonly ConfiguredMember[];
   /** Undefined when each voter has one vote. */
   readonly votes: VoteRule | undefined;
+  /** Absent until `reconfig` has been enabled. */
+  readonly version?: bigint;
 }
+
+/** Returns the members' `server.N` lines by ID. */
+export const linesOf = ({ members }: DynamicConfig): ReadonlyMap<number, ServerLine> =>
+  new Map(members.flatMap(({ id, line }) => (line ? [[id, line] as const] : [])));
 
 /**
  * Matches a `/keeper/config` entry such as `zk1:9234;participant;1`: Raft address, role and
@@ -53,11 +62,13 @@ export function parseDynamicConfig(text: string): DynamicConfig {
     ([key, value]) => parseKeeperMember(key, value) ?? readServerEntry(key, value) ?? [],
   );
   const members = servers.flatMap((server) =>
-    server === 'unreadable' ? [] : 'line' in server ? toMember(server) : server,
+    server === 'unreadable' ? [] : 'isVoter' in server ? server : toMember(server),
   );
   const byId = new Map(members.map((member) => [member.id, member]));
   const isWhole = !servers.includes('unreadable') && byId.size <= MAX_MEMBERS;
+  const version = BigInt(`0x${/^version=([\da-f]{1,16})$/m.exec(text)?.[1] ?? 0}`);
   return {
+    ...(version > 0n && { version }),
     members: [...byId.values()].slice(0, MAX_MEMBERS).sort((a, b) => a.id - b.id),
     votes: isWhole ? readVoteRule(entries) : 'unreadable',
   };
@@ -77,7 +88,7 @@ function toMember({ id, line }: ServerEntry): ConfiguredMember {
     clientPort === undefined
       ? undefined
       : { host: isAnywhere ? host : clientHost, port: clientPort };
-  return { id, isVoter: role !== 'observer', host, client, ownPort: clientPort };
+  return { id, isVoter: role !== 'observer', host, client, ownPort: clientPort, line };
 }
 
 /** A server to query, and the address to reach it at. */

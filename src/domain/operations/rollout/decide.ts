@@ -11,7 +11,12 @@ import { unknownMembers } from '../../health/rules/claims/access';
 import { type JudgedClaim, judgeClaims } from '../../health/rules/claims/claims';
 import { nextStep } from '../../rollout/nextStep';
 import { hasMember, isSameList } from '../../rollout/stages';
-import type { RolloutGoal, RolloutState, RolloutStep } from '../../rollout/state';
+import type {
+  RolloutGoal,
+  RolloutMembership,
+  RolloutState,
+  RolloutStep,
+} from '../../rollout/state';
 import { findStray } from './disturbance';
 import {
   isServing,
@@ -21,6 +26,7 @@ import {
   rolloutIdOf,
   serverWithId,
 } from './liveState';
+import { describeDegraded } from './rolloutText';
 
 /** The planner's answer, once Health's claims allow it. Reasons are localized sentences. */
 export type RolloutDecision =
@@ -38,6 +44,26 @@ export const isRecovery = (
 ): decision is { kind: 'step'; step: RolloutStep & { consent: 'recovery' } } =>
   decision.kind === 'step' && decision.step.consent === 'recovery';
 
+/** Whether the servers allow an ordinary step, or the end. */
+export const isReady = (decision: RolloutDecision): boolean =>
+  !('reasons' in decision) && !isRecovery(decision);
+
+/**
+ * Returns the members that a rollout can do without, because they are down from the start. An
+ * observer has no vote, so its silence is evidence enough.
+ */
+export function listSkipped(
+  state: RolloutState,
+  model: EnsembleModel,
+  members: RolloutMembership,
+): number[] {
+  const isDown = ({ id, isVoter }: RolloutMembership[number]): boolean =>
+    isVoter
+      ? model.hasQuorum && state.some((server) => server.id === id && server.status === 'down')
+      : serverWithId(model, id)?.kind === 'unreachable';
+  return members.filter(isDown).map(({ id }) => id);
+}
+
 export interface DecisionInput {
   /** Oldest first. The state was derived from the last. */
   readonly samples: readonly EnsembleSample[];
@@ -49,7 +75,7 @@ export interface DecisionInput {
   readonly fileless?: readonly string[] | undefined;
 }
 
-export const describeHierarchical = (): string =>
+const describeHierarchical = (): string =>
   l10n.t('Hierarchical quorums (groups and weights) are not supported.');
 
 /** Returns why no rollout can run on this kind of ensemble, if so. */
@@ -92,8 +118,10 @@ export function decideStep(input: DecisionInput): RolloutDecision {
   }
   if (next.kind === 'wait' || next.kind === 'blocked') {
     const isUnknown =
-      state.some(({ status, list }) => status === 'unknown' || (isServing(status) && !list)) ||
-      model.servers.some(({ selfReport }) => selfReport?.kind === 'failed');
+      state.some(
+        ({ id, status, list }) =>
+          (status === 'unknown' && !goal.skipped?.includes(id)) || (isServing(status) && !list),
+      ) || model.servers.some(({ selfReport }) => selfReport?.kind === 'failed');
     // Health knows what is missing when a server can't be judged.
     const hints = isUnknown ? (objectTo(judgeClaims(input))?.reasons ?? []) : [];
     // The planner takes a leader that we can't reach for an election.
@@ -113,6 +141,7 @@ export function decideStep(input: DecisionInput): RolloutDecision {
   const membership = readCurrentMembership(model);
   const isExcused = (id: number | undefined): boolean => {
     if (id === undefined || id === step?.id || step?.action === 'start') return true;
+    if (goal.skipped?.includes(id)) return true;
     // A server with the next list may be unable to join until the others have it too.
     const { status, list = membership } = stateOf(id) ?? {};
     if (status === 'outside' && !isSameList(list, membership)) return true;
@@ -169,8 +198,15 @@ export function decideRestart(
     list: readMembership(model, id),
     isStale: address === undefined || (named !== undefined && rolloutIdOf(named) === id),
   }));
-  const goal = { membership, method: 'restarts' } as const;
-  return decideStep({ samples, state, goal, startable: [], fileless });
+  const goal = {
+    membership,
+    method: 'restarts',
+    skipped: listSkipped(state, model, membership),
+  } as const;
+  const decision = decideStep({ samples, state, goal, startable: [], fileless });
+  // Like the gate, this has nobody to ask.
+  const reasons = decision.kind === 'step' ? describeDegraded(goal, [decision.step]) : [];
+  return reasons.length > 0 ? { kind: 'unsafe', reasons } : decision;
 }
 
 const modelLatest = (samples: readonly EnsembleSample[]): EnsembleModel =>

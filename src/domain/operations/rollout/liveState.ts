@@ -15,16 +15,16 @@ import type { Totals } from '../../health/monitoring/sample';
 import { haveSameCreator } from '../../health/monitoring/selfReport';
 import { isNewProcess } from '../../health/monitoring/serverWindow';
 import { listDiverged } from '../../health/rules/claims/sameData';
-import { isSameList, votesIn } from '../../rollout/stages';
+import { votesIn } from '../../rollout/stages';
 import type { RolloutServer, RolloutStep, RolloutMembership } from '../../rollout/state';
 
-/** An action that has begun, and the evidence so far. It is saved as JSON. */
+/** An action that has begun, and the evidence so far. */
 export interface PendingAction {
   readonly step: RolloutStep;
   /** When it began, in milliseconds since the Unix epoch. */
   readonly at: number;
-  /** A session that the server opened just before, in decimal. */
-  readonly sessionId: string | undefined;
+  /** A session that the server opened just before. */
+  readonly sessionId: bigint | undefined;
   readonly epoch: number | undefined;
   /** The server's counters just before. */
   readonly totals?: Totals | undefined;
@@ -36,8 +36,6 @@ export interface PendingAction {
   wasDown?: boolean;
   /** Whether it has been silent without refusing connections, like a frozen process or a lost host. */
   wasPaused?: boolean;
-  /** Whether its command ended before the server stopped, which leaves no process to wait for. */
-  isInDoubt?: boolean;
 }
 
 /** Returns a server's ID in a rollout. A standalone server has 0, as in its `conf`. Texts use its label. */
@@ -150,15 +148,15 @@ export function hasHappened(
   status: RolloutServer['status'] | undefined,
 ): boolean {
   const server = serverWithId(model, step.id);
-  if (step.action === 'reconfig') return isSameList(readCurrentMembership(model), step.list);
+  // That shows in the leader's list, not on this server.
+  if (step.action === 'reconfig') return false;
   if (step.action === 'stop')
     return status === 'down' || (isCarriedOut && server?.kind === 'unreachable');
   if (!server || status === 'down' || status === 'unknown') return false;
   const selfReport = selfReportOf(server);
   if (sessionId === undefined) return wasDown || (isCarriedOut && selfReport !== undefined);
   if (!selfReport) return wasDown && server.kind !== 'answered';
-  if (haveSameCreator({ ...selfReport, at, sessionId: BigInt(sessionId) }, selfReport))
-    return false;
+  if (haveSameCreator({ ...selfReport, at, sessionId }, selfReport)) return false;
   // A command that restarts the leader by mistake succeeds too.
   const isExplained = !wasPaused && ((isCarriedOut && elects) || readEpoch(model) === epoch);
   return wasDown || (isNewProcess(totals, sampleOf(server)?.totals) ?? isExplained);

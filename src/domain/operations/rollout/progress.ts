@@ -49,6 +49,16 @@ export interface RolloutPreview extends RolloutProgress {
   /** Localized sentences: what to know before starting. */
   readonly warnings: readonly string[];
   readonly state: RolloutState;
+  /** The silent members that a resize could go on without, if the user declares them gone. */
+  readonly missing: readonly number[];
+}
+
+/** A server's ZooKeeper release at the start of a rollout, and at its end. */
+export interface ServerVersions {
+  readonly id: number;
+  readonly label: string;
+  readonly before: string;
+  readonly after: string;
 }
 
 /** One observation in a rollout's result. Both parts are localized. */
@@ -68,6 +78,11 @@ export interface RolloutOutcome extends RolloutProgress {
   /** The finished steps, plus one that was carried out although its server is not back. */
   readonly carriedOut: number;
   readonly evidence: RolloutEvidence;
+  readonly versions: readonly ServerVersions[];
+  /** The servers that were started or restarted, and came back. */
+  readonly restarted: readonly number[];
+  /** The servers that a restart has left to do after its first step, starting with one that failed. */
+  readonly rest: readonly number[];
   /** `refused` means that nothing was touched, and `stopped` that something was. */
   readonly ending: 'done' | 'refused' | 'stopped' | 'canceled';
   /** Localized sentences: what happened, the ensemble's state, and how to continue or go back. */

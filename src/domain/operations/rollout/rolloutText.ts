@@ -1,13 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../common/groupBy';
-import { holdQuorum, isServerUp } from '../../rollout/election';
+import { hasLeader, isServerUp } from '../../rollout/election';
 import { nextStep } from '../../rollout/nextStep';
-import { hasMember } from '../../rollout/stages';
+import { hasMember, votesIn } from '../../rollout/stages';
 import type { RolloutGoal, RolloutServer, RolloutState, RolloutStep } from '../../rollout/state';
 import { withPurpose } from '../../rollout/steps';
 import type { RolloutRow } from './progress';
 
-export function describeStatus({ status, mayBeHung }: RolloutServer): string {
+export function describeStatus({
+  status,
+  mayBeHung,
+}: Pick<RolloutServer, 'status' | 'mayBeHung'>): string {
   return {
     leading: l10n.t('leader'),
     synced: l10n.t('in sync'),
@@ -56,9 +59,10 @@ export function describeEnsembleState(state: RolloutState): string[] {
   const sides = [...lists].map(([list, servers]) =>
     l10n.t('The members on {0} are [{1}].', servers.map(({ id }) => id).join(', '), list),
   );
-  const hasLeader = state.some(({ status }) => status === 'leading');
   return [
-    ...(hasLeader ? [] : [l10n.t('No server that responds has a leader.')]),
+    ...(state.some(({ status }) => status === 'leading')
+      ? []
+      : [l10n.t('No server that responds has a leader.')]),
     statuses.join(' '),
     ...(sides.length > 1 ? [sides.join(' ')] : []),
   ];
@@ -73,6 +77,36 @@ export const describeHung = (state: RolloutState, goal: RolloutGoal): string[] =
         ? l10n.t('Server {0} may be hung. If so, kill its process before you start it.', label)
         : l10n.t('Server {0} may be hung. Kill its process, or it may return as a stray.', label),
     );
+
+/** Names the servers that a rollout leaves alone. Empty if there are none. */
+export function describeSkipped({ skipped = [] }: RolloutGoal, isResize: boolean): string[] {
+  if (skipped.length === 0) return [];
+  return [
+    isResize
+      ? l10n.t(
+          'Server {0} doesn’t respond, and is left out. Check its server.N lines before you start it.',
+          skipped.join(', '),
+        )
+      : l10n.t('Server {0} doesn’t respond, and is left out.', skipped.join(', ')),
+  ];
+}
+
+/** Explains the risk of restarting servers while a voter is down. Empty if there is none. */
+export function describeDegraded(
+  { skipped = [], membership }: RolloutGoal,
+  steps: readonly RolloutStep[],
+): string[] {
+  const isRisky =
+    skipped.some((id) => votesIn(membership, id)) &&
+    steps.some(({ action }) => action === 'restart');
+  if (!isRisky) return [];
+  return [
+    l10n.t(
+      'Server {0} is down, and is left out. A quorum remains during each step, but another failure may stop the ensemble.',
+      skipped.join(', '),
+    ),
+  ];
+}
 
 /** Explains the first recovery and all outages among these steps. Empty if there are none. */
 export function describeRisks(steps: readonly RolloutStep[]): string[] {
@@ -109,43 +143,40 @@ export function describeRisks(steps: readonly RolloutStep[]): string[] {
  * Returns the silent servers that a running one still lists, and that the user could therefore
  * declare gone. A new server that awaits its first start is in no list yet.
  */
-export function listMissing(state: RolloutState, gone: readonly number[] = []): RolloutState {
+export function listMissing(
+  state: RolloutState,
+  { gone = [], skipped = [] }: RolloutGoal,
+): RolloutState {
   const { list } = state.find(({ status }) => status === 'leading') ?? {};
   // A removed server that returns has an old list, which doesn't count.
   const members = state.filter((one) => isServerUp(one) && (!list || hasMember(list, one.id)));
   return state.filter(
     (server) =>
       !isServerUp(server) &&
-      !gone.includes(server.id) &&
+      ![...gone, ...skipped].includes(server.id) &&
       members.some((other) => hasMember(other.list ?? [], server.id)),
   );
 }
 
-/**
- * Says what to do in the state that a rollout stopped in, the most urgent first.
- * @param goal undefined for a plain restart
- */
-export function describeWayOut(state: RolloutState, goal: RolloutGoal | undefined): string[] {
+/** Says what to do in the state that a rollout stopped in, the most urgent first. */
+export function describeWayOut(state: RolloutState, goal: RolloutGoal): string[] {
   const name = (servers: RolloutState): string => servers.map(({ label }) => label).join(', ');
-  const missing = listMissing(state, goal?.gone);
+  const missing = listMissing(state, goal).filter(({ id, list }) => id !== goal.replaced || list);
   const leader = state.find(({ status }) => status === 'leading');
-  const members = leader?.list && [...leader.list, ...(goal?.membership ?? [])];
+  const members = leader?.list && [...leader.list, ...goal.membership];
   const behind = state
     .filter(({ status }) => status === 'outside' || status === 'lagging')
     .filter(({ id }) => !members || hasMember(members, id));
-  const next = goal?.gone?.length && missing.length === 0 ? nextStep(state, goal) : undefined;
+  const next = goal.gone?.length && missing.length === 0 ? nextStep(state, goal) : undefined;
   // The planner's refusal holds the manual steps, and no other advice would work.
   if (next?.kind === 'blocked') return [next.reason];
-  // A leader keeps its role for a moment after it has lost its quorum.
-  const rest = state.filter(({ status }) => status !== 'down');
-  const hasLeader = leader && (!leader.list || holdQuorum(rest, leader.list));
   const advice: string[] = [];
   const diverged = state.filter(({ status }) => status === 'diverged');
   if (diverged.length > 0) {
     advice.push(
       l10n.t('First stop server {0}, which serves other data to its clients.', name(diverged)),
     );
-  } else if (!hasLeader && state.length > 1) {
+  } else if (!hasLeader(state) && state.length > 1) {
     advice.push(
       l10n.t('No clients are served. First start the servers that are down, with unchanged files.'),
     );
@@ -154,23 +185,16 @@ export function describeWayOut(state: RolloutState, goal: RolloutGoal | undefine
   } else if (behind.length > 0) {
     advice.push(l10n.t('First find out from its log why server {0} is not in sync.', name(behind)));
   }
-  advice.push(
-    goal
-      ? l10n.t('To continue, run this again. To go back, apply the earlier members.')
-      : l10n.t(
-          'To continue, run this again within an hour. To go back, restore the servers’ files and start over.',
-        ),
-  );
-  return goal?.gone ? [...advice, ...offerGone(missing)] : advice;
+  return goal.gone ? [...advice, ...offerGone(missing.map(({ id }) => id))] : advice;
 }
 
 /** Tells the user that a resize can go on without these servers. See `listMissing`. */
-export const offerGone = (missing: RolloutState): string[] =>
+export const offerGone = (missing: readonly number[]): string[] =>
   missing.length > 0
     ? [
         l10n.t(
           'If the host of server {0} will never return, declare it gone when you continue (in zkw, add --gone {0}).',
-          missing.map(({ id }) => id).join(),
+          missing.join(),
         ),
       ]
     : [];

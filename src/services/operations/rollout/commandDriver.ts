@@ -108,7 +108,6 @@ export function commandDriver(options: CommandDriverOptions): RolloutDriver {
     return run(fill(words, { id: `${id}`, host }), signal);
   };
   return {
-    mayActLate: true,
     check({ rows, remaining, changesLists }) {
       for (const { id, action } of remaining.filter((step) => step.action !== 'reconfig')) {
         const { host = '' } = rows.find((row) => row.id === id) ?? {};
@@ -128,14 +127,14 @@ export function commandDriver(options: CommandDriverOptions): RolloutDriver {
           throw new UserError(describeMissingLines());
       }
     },
-    async act({ step, host, change, onSpawn }, signal) {
+    async act({ step, host, change }, signal) {
       // As arguments, the lines would reach the remote shell of `ssh`, which splits them at `;`.
       const servers = change?.lines.length ? temporaryPath(join(tmpdir(), 'zkw-servers')) : '';
       const action = change?.isFirstStart ? 'first-start' : step.action;
       const command = fill(template, { id: `${step.id}`, host, action, servers });
       if (change && servers)
         await writeFile(servers, `${change.lines.join('\n')}\n`, { flag: 'wx' });
-      await run(command, signal, onSpawn).finally(async () => {
+      await run(command, signal, { isAction: true }).finally(async () => {
         // A command that outlives the signal may have yet to read them.
         if (servers && !signal.aborted) await rm(servers, { force: true });
       });
@@ -145,11 +144,11 @@ export function commandDriver(options: CommandDriverOptions): RolloutDriver {
 }
 
 /**
- * Runs a command and returns the end of its output. An action (one with `onSpawn`) outlives both
+ * Runs a command and returns the end of its output. An action outlives both
  * the signal and this process, because a restart that is cut short leaves the server down. That is
  * also why it writes to a file instead of a pipe.
  */
-async function run(command: Command, signal: AbortSignal, onSpawn?: (pid: number) => void) {
+async function run(command: Command, signal: AbortSignal, { isAction = false } = {}) {
   const [program, ...args] = command;
   const path = temporaryPath(join(tmpdir(), 'zkw-output'));
   const file = await open(path, 'wx+', 0o600);
@@ -160,9 +159,8 @@ async function run(command: Command, signal: AbortSignal, onSpawn?: (pid: number
       detached: process.platform !== 'win32',
       windowsHide: true,
     });
-    if (child.pid !== undefined) onSpawn?.(child.pid);
     const [code, killedBy] = (await once(child, 'exit', { signal }).finally(() => {
-      if (onSpawn) child.unref();
+      if (isAction) child.unref();
       else child.kill();
     })) as [number | null, string | null];
     const { size } = await file.stat();

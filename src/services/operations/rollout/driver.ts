@@ -7,8 +7,6 @@ export interface ServerChange {
   readonly lines: readonly string[];
   /** Set if no member lists the server yet. It needs `myid`, and must have no data. */
   readonly isFirstStart: boolean;
-  /** The whole new `zoo.cfg`, only for a local ensemble. */
-  readonly zooCfg?: string | undefined;
 }
 
 /** A step that acts on one server's process. The engine sends `reconfig` itself. */
@@ -17,8 +15,6 @@ export interface ServerAction {
   readonly host: string;
   /** Undefined if no file changes. */
   readonly change?: ServerChange | undefined;
-  /** Reports a local process that carries it out, so that a later rollout can wait for it. */
-  readonly onSpawn?: (pid: number) => void;
   /** Reports proof that the server's old process has ended. */
   readonly onStopped?: () => void;
 }
@@ -27,8 +23,6 @@ export interface ServerAction {
 export interface RolloutDriver {
   /** Whether a person acts, so that the time limit starts only once the servers show a change. */
   readonly isManual?: boolean;
-  /** Whether an action may still take effect after its step, as a command on another host can. */
-  readonly mayActLate?: boolean;
   /**
    * Checks the remaining steps before the first of them, and before each later one.
    * @throws UserError if it can't carry them all out

@@ -6,9 +6,8 @@ import type {
   RolloutFact,
   RolloutFollowUp,
   RolloutOutcome,
-  RolloutPreview,
 } from '../../../domain/operations/rollout/progress';
-import type { RolloutMembership } from '../../../domain/rollout/state';
+import { displayName } from '../../../domain/znodes/displayName';
 import { chrootOf, formatConnectString } from '../../../zk/api/connectString';
 import { ClientReader } from '../balance/clientReader';
 import { readPlanInput } from '../balance/rebalance';
@@ -22,7 +21,9 @@ export function listEvidence({ ending, carriedOut, evidence }: RolloutOutcome): 
   const leaderless =
     longestLeaderlessMs > 0
       ? formatLongTime(Math.ceil(longestLeaderlessMs / 100) / 10)
-      : l10n.t('none observed');
+      : leaderChanges > 0
+        ? l10n.t('too short to measure')
+        : l10n.t('none observed');
   return [
     { title: l10n.t('Duration'), value: formatLongTime(Math.ceil(durationMs / 1000)) },
     { title: l10n.t('Leader changes'), value: `${leaderChanges}` },
@@ -33,34 +34,41 @@ export function listEvidence({ ending, carriedOut, evidence }: RolloutOutcome): 
 /**
  * Returns what the clients need after a complete rollout, if anything. After a resize, that is the
  * new connect string, since rebalancing can't move a client to a server that it doesn't know.
- * @param before the preview that the rollout started from
  */
 export async function findFollowUp(
-  { sampler, target }: Pick<RolloutOptions, 'sampler' | 'target'>,
-  before: Pick<RolloutPreview, 'state'>,
+  { sampler, resize }: Pick<RolloutOptions, 'sampler' | 'resize'>,
   { ending, carriedOut, rows }: RolloutOutcome,
 ): Promise<RolloutFollowUp | undefined> {
-  if (ending !== 'done' || carriedOut === 0) return undefined;
-  const members = target.goal?.membership;
-  if (members && before.state.some(({ list }) => list && idsOf(list) !== idsOf(members))) {
-    const hosts = members.flatMap(
-      ({ id }) =>
-        sampler.servers.find((server) => server.id === id)?.target ??
-        target.addresses?.find((server) => server.id === id)?.client ??
-        [],
-    );
+  if (ending !== 'done' || carriedOut === 0 || rows.length < 2) return undefined;
+  if (resize) {
     const chroot = chrootOf(sampler.route.connectString);
     return {
       text: l10n.t('Give your clients the new connect string.'),
-      connectString: formatConnectString({ hosts, chroot }),
+      connectString: formatConnectString({ hosts: resize.clientAddresses, chroot }),
     };
   }
-  if (rows.length < 2) return undefined;
+  // Where the clients can't be listed, rebalancing would fail too.
   const read = readPlanInput(new ClientReader(sampler), { included: [] });
   const plan = await read.then(planRebalance, () => undefined);
-  if (plan?.isEven) return undefined;
-  const loads = plan ? ` ${l10n.t('Connections: {0}', formatLoads(plan, 'before'))}` : '';
-  return { text: l10n.t('Clients don’t move back to a restarted server by themselves.') + loads };
+  if (!plan || plan.moves.length === 0) return undefined;
+  const loads = l10n.t('Connections: {0}', formatLoads(plan, 'before'));
+  return {
+    text: `${l10n.t('Clients don’t move back to a restarted server by themselves.')} ${loads}`,
+  };
 }
 
-const idsOf = (list: RolloutMembership): string => list.map(({ id }) => id).join();
+/**
+ * Describes each server's version by ID, such as `3.8.0 → 3.9.3`. It is empty unless one has
+ * changed, and then also shows a server that an upgrade has missed.
+ */
+export function describeVersions({
+  versions,
+}: Pick<RolloutOutcome, 'versions'>): Map<number, string> {
+  if (versions.every(({ before, after }) => before === after)) return new Map();
+  return new Map(
+    versions.map(({ id, before, after }) => [
+      id,
+      displayName(before === after ? l10n.t('{0} (unchanged)', after) : `${before} → ${after}`),
+    ]),
+  );
+}

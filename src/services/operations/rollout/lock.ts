@@ -4,25 +4,22 @@ import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
 import { isObject, tryParseJson } from '../../../base/json';
 import { UserError } from '../../../base/userError';
-import { formatTime, HOUR_MS } from '../../../domain/common/time';
+import { formatTime } from '../../../domain/common/time';
 import { PERMISSIONS } from '../../../domain/znodes/acl';
 import { displayName } from '../../../domain/znodes/displayName';
-import { ROLLOUT_LOCK, ROLLOUT_STEP, type ZPath } from '../../../domain/znodes/path';
+import { ROLLOUT_LOCK } from '../../../domain/znodes/path';
 import { isEphemeral } from '../../../domain/znodes/stat';
 import { knownServers } from '../../../zk/admin/dynamicConfig';
 import type { ZkClient } from '../../../zk/api/client';
 import { ZkError, type ZkErrorCode } from '../../../zk/api/errors';
 import type { RolloutObserver } from './observer';
 import type { RolloutOptions } from './options';
-import type { RolloutRecords } from './record';
 
 /** Long enough to move to another server, and short enough to wait out after a crash. */
 const SESSION_MS = 15_000;
 /** The limit for a request, and for dialing one server. */
 const ATTEMPT_MS = 4_000;
 const RETRY_MS = 200;
-/** How long an unfinished step holds up others, since a gate never gets to clear it. */
-const STEP_MS = HOUR_MS;
 const READ_ACL = [{ scheme: 'world', id: 'anyone', permissions: PERMISSIONS.read }];
 
 /** The failures that another attempt may not have. */
@@ -44,33 +41,21 @@ const describeFailure = (error: unknown): string =>
 
 interface Holder {
   readonly sessionId: bigint;
-  /** See `RolloutRecords.id`. */
-  readonly recordId: unknown;
   /** Localized sentences that say who it is. */
   readonly text: string;
 }
 
-/**
- * Keeps other rollouts off an ensemble, with an ephemeral znode on a session of its own.
- *
- * A command can outlive that session, and stop its server while another rollout restarts a second
- * one. A persistent *step znode* therefore exists from before a command until its effect is seen.
- */
+/** Keeps other rollouts off an ensemble, with an ephemeral znode on a session of its own. */
 export class RolloutLock {
   private client: ZkClient | undefined;
   private sessionId: bigint | undefined;
   private state: 'wanted' | 'held' | 'lost' | 'waived' = 'wanted';
   private waitingSince: number | undefined;
-  /** Set once the step znode is known to be harmless, or the user has accepted that. */
-  private isStepChecked = false;
-  /** Whether the step znode may exist, and must be deleted. */
-  private isStepOpen = false;
 
   /** @param timeoutMs how long `tryToHold` may keep returning false */
   constructor(
     private readonly options: RolloutOptions,
     private readonly observer: RolloutObserver,
-    private readonly records: RolloutRecords,
     private readonly timeoutMs: number,
   ) {}
 
@@ -85,15 +70,11 @@ export class RolloutLock {
    * Judges the lock for a preview, and writes nothing.
    * @returns undefined if it is free, and no verdict if a rollout would ask to go on without it
    */
-  async inspect(): Promise<
-    { verdict?: 'unsafe' | 'unknown' | 'consent'; text: string } | undefined
-  > {
+  async inspect(): Promise<{ verdict?: 'unsafe' | 'unknown'; text: string } | undefined> {
     if (!this.observer.model.hasQuorum) return undefined;
     try {
       const holder = await this.read(SESSION_MS);
-      if (holder) return { verdict: 'unsafe', text: holder.text };
-      const text = await this.findUnfinishedStep();
-      return text === undefined ? undefined : { verdict: 'consent', text };
+      return holder && { verdict: 'unsafe', text: holder.text };
     } catch (error) {
       this.options.signal?.throwIfAborted();
       if (!isTransient(error)) return { text: describeFailure(error) };
@@ -106,14 +87,12 @@ export class RolloutLock {
 
   /**
    * Takes the lock, or confirms that it is still ours. It needs a quorum.
-   * @param server the label of a server that a command is about to stop, for the step znode
-   * @returns false while the session is disconnected, or a killed predecessor's has yet to expire.
-   *   The caller keeps watching the servers and asks again.
+   * @returns false while the session is disconnected. The caller keeps watching, and asks again
    * @throws UserError if another rollout holds it, it is lost, it can't be created and the user
    *   won't go on without it, or the wait takes too long
    */
-  async tryToHold(server?: string): Promise<boolean> {
-    const obstacle = await this.attempt(server).catch((error: unknown) => {
+  async tryToHold(): Promise<boolean> {
+    const obstacle = await this.attempt().catch((error: unknown) => {
       if (!(error instanceof ZkError)) throw error;
       const text = describeFailure(error);
       return this.state === 'held' || isTransient(error) ? text : this.waive(text);
@@ -129,31 +108,18 @@ export class RolloutLock {
     return false;
   }
 
-  /** Deletes the step znode, or leaves that to the next step or the end. Never rejects. */
-  async closeStep(): Promise<void> {
-    this.isStepOpen = true;
-    if (this.state === 'held' && this.isStepChecked) await this.deleteStep().catch(() => {});
-  }
-
-  /** Leaves the step znode in place when this rollout ends. */
-  keepStep(): void {
-    this.isStepOpen = false;
-  }
-
   /** Ends the session, which deletes the znode. Never rejects. */
   async release(): Promise<void> {
     const { client } = this;
-    if (this.state === 'held' && this.observer.model.hasQuorum) {
+    if (this.state === 'held' && this.observer.model.hasQuorum && !this.options.signal?.aborted) {
       // A session that is closed between two servers would linger until it expires.
       await client?.sync(ROLLOUT_LOCK).catch(() => {});
-      if (this.isStepOpen) await this.closeStep();
     }
     this.client = undefined;
     await client?.close();
   }
 
-  /** Returns what to wait for, or undefined if the rollout may act. */
-  private async attempt(server: string | undefined): Promise<string | undefined> {
+  private async attempt(): Promise<undefined> {
     const holder = await this.read(ATTEMPT_MS);
     const isOurs = holder !== undefined && holder.sessionId === this.sessionId;
     if (this.state === 'held' || this.state === 'lost') {
@@ -161,72 +127,25 @@ export class RolloutLock {
     } else if (isOurs) {
       this.state = 'held';
     } else if (holder) {
-      if (await this.records.isAbandoned(holder.recordId, this.observer.names)) return holder.text;
       throw new UserError(holder.text);
     } else if (this.state === 'wanted') {
-      await this.create(ROLLOUT_LOCK, 'ephemeral');
-      this.state = 'held';
-    }
-    if (this.state !== 'held') return undefined;
-    if (!this.isStepChecked) await this.ask(await this.findUnfinishedStep());
-    this.isStepChecked = true;
-    if (server !== undefined) {
-      await this.deleteStep();
-      this.isStepOpen = true;
-      await this.create(ROLLOUT_STEP, 'persistent', server);
-    }
-    return undefined;
-  }
-
-  private async create(path: ZPath, mode: 'ephemeral' | 'persistent', server?: string) {
-    const { target, checkWritable } = this.options;
-    const operation = target.goal ? 'apply' : 'restart';
-    const data = { user: readUser(), host: hostname(), operation, id: this.records.id, server };
-    checkWritable?.();
-    await this.connect().create(path, Buffer.from(JSON.stringify(data)), { mode, acl: READ_ACL });
-  }
-
-  private async deleteStep(): Promise<void> {
-    await this.connect()
-      .delete(ROLLOUT_STEP, -1)
-      .catch((error: unknown) => {
-        if (!ZkError.is(error, 'NoNode')) throw error;
+      const { resize, checkWritable } = this.options;
+      const data = { user: readUser(), host: hostname(), operation: resize ? 'resize' : 'restart' };
+      checkWritable?.();
+      await this.connect().create(ROLLOUT_LOCK, Buffer.from(JSON.stringify(data)), {
+        mode: 'ephemeral',
+        acl: READ_ACL,
       });
-    this.isStepOpen = false;
-  }
-
-  /** Describes a recent unfinished step, unless a record here lets a rerun wait for its command. */
-  private async findUnfinishedStep(): Promise<string | undefined> {
-    try {
-      const { data, stat } = await this.connect().getData(ROLLOUT_STEP);
-      const { id, server, who } = parseOwner(data);
-      if (Date.now() - stat.ctime > STEP_MS) return undefined;
-      const { records, observer } = this;
-      const others = await records.readOthers(observer.names);
-      const isInDoubt = others.some(({ pending }) => pending?.isInDoubt);
-      if (!isInDoubt && (await records.isAbandoned(id, observer.names))) return undefined;
-      return l10n.t(
-        'A command that {0} started at {1} may still stop server {2}. Check that host first.',
-        who,
-        formatTime(stat.ctime, Date.now()),
-        server,
-      );
-    } catch (error) {
-      if (ZkError.is(error, 'NoNode')) return undefined;
-      throw error;
+      this.state = 'held';
     }
   }
 
   private async waive(cause: string): Promise<undefined> {
     const risk = `${cause} ${l10n.t('Without it, nothing stops a second rollout from taking the quorum down.')}`;
-    if (this.state !== 'waived') await this.ask(risk);
+    if (this.state !== 'waived' && !(await this.options.askConsent?.('unlocked', risk)))
+      throw new UserError(risk);
     this.state = 'waived';
     return undefined;
-  }
-
-  /** @throws UserError if there is a risk, and the user doesn't accept it */
-  private async ask(risk: string | undefined): Promise<void> {
-    if (risk !== undefined && !(await this.options.askUnlocked?.(risk))) throw new UserError(risk);
   }
 
   /** @param patienceMs how long to try again after a transient failure */
@@ -277,28 +196,18 @@ export class RolloutLock {
 }
 
 /** Anyone may have written the data. */
-function parseOwner(data: Uint8Array) {
+function toHolder(data: Uint8Array, sessionId: bigint, since: number): Holder {
   const parsed = tryParseJson(new TextDecoder().decode(data));
-  const { user, host, operation, id, server } = isObject(parsed) ? parsed : {};
+  const { user, host, operation } = isObject(parsed) ? parsed : {};
   const show = (value: unknown): string =>
     typeof value === 'string' ? displayName(value, 80) : '?';
-  return {
-    id,
-    who: `${show(user)}@${show(host)}`,
-    operation: show(operation),
-    server: show(server),
-  };
-}
-
-function toHolder(data: Uint8Array, sessionId: bigint, since: number): Holder {
-  const { id, who, operation } = parseOwner(data);
   const text = l10n.t(
     'Another rollout is acting on this ensemble: {0}, started by {1} at {2}. If it was killed, its lock expires shortly.',
-    operation,
-    who,
+    show(operation),
+    `${show(user)}@${show(host)}`,
     formatTime(since, Date.now()),
   );
-  return { sessionId, recordId: id, text };
+  return { sessionId, text };
 }
 
 function readUser(): string {

@@ -3,25 +3,34 @@ import { zxidOf } from '../../../domain/health/monitoring/disagreements';
 import { type EnsembleModel, modelEnsemble } from '../../../domain/health/monitoring/ensembleModel';
 import {
   type EnsembleSample,
+  isSilent,
   memberAt,
   type MemberSample,
+  roleOf,
 } from '../../../domain/health/monitoring/ensembleSample';
 import { hasLostFiles } from '../../../domain/health/monitoring/lostFiles';
 import { labelOf } from '../../../domain/health/monitoring/serverNames';
 import { LeaderLog } from '../../../domain/operations/rollout/leaderLog';
 import { rolloutIdOf } from '../../../domain/operations/rollout/liveState';
+import {
+  formatLines,
+  type ServerLines,
+  type ServerLists,
+} from '../../../domain/operations/rollout/members';
 import type { RolloutEvidence } from '../../../domain/operations/rollout/progress';
 import {
   type DynamicConfig,
   type KnownServer,
   knownServers,
+  linesOf,
+  parseDynamicConfig,
 } from '../../../zk/admin/dynamicConfig';
 import { formatHost, type HostPort } from '../../../zk/api/connectString';
 import { readConf } from '../../health/monitor/conf';
 import { readDiskBytes } from '../../health/monitor/details';
 import { type ReadOptions, readServer } from '../../health/monitor/readServer';
 import type { EnsembleSampler } from '../../health/monitor/sampler';
-import { SelfReports } from '../../health/monitor/selfReports';
+import { type FullSelfReport, SelfReports } from '../../health/monitor/selfReports';
 
 /** Enough for every claim that has to last for several samples. */
 const MAX_SAMPLES = 40;
@@ -42,9 +51,13 @@ export class RolloutObserver {
   private readonly hosts = new Map<number, string>();
   private readonly selfReports: SelfReports;
   private readonly answered = new Set<string>();
-  /** The hosts of the servers that only the target names, by ID. */
+  /** The hosts of the servers that only a resize names, by ID. */
   private readonly planned = new Map<number, string>();
-  private readonly withheld = new Set<string>();
+  /** See `expectList`. */
+  private readonly expected = new Map<number | undefined, DynamicConfig>();
+  /** The addresses that answer `conf`, which has the list that a server really runs with. */
+  private readonly withConf = new Set<string>();
+  private configs = new Map<number, DynamicConfig>();
   private readonly leaders = new LeaderLog();
   private readonly named: readonly string[];
 
@@ -69,11 +82,14 @@ export class RolloutObserver {
     return this.leaders.evidence;
   }
 
-  /** Names the ensemble's servers both as we reach them and as they list themselves. */
-  get names(): string[] {
-    return this.servers.flatMap(({ address, id, ownPort }) =>
-      id === undefined ? [] : [address, `${this.hostOf(id)}:${ownPort ?? address}`],
-    );
+  /** The lists of the servers that serve, the leader's first. */
+  get lists(): ServerLists {
+    return new Map([...this.configs].map(([id, config]) => [id, linesOf(config)]));
+  }
+
+  /** The leader's list, or else that of any server that serves. */
+  get committed(): DynamicConfig | undefined {
+    return [...this.configs.values()][0];
   }
 
   hasAnswered(address: string): boolean {
@@ -105,9 +121,9 @@ export class RolloutObserver {
 
   /** Adds a server that no member may list, unless its ID is known. */
   add(id: number, host: string, target: HostPort, isPlanned = false): void {
-    if (this.servers.some((one) => one.id === id)) return;
     if (isPlanned) this.planned.set(id, target.host);
-    if (!this.hosts.has(id)) this.hosts.set(id, host);
+    if (isPlanned || !this.hosts.has(id)) this.hosts.set(id, host);
+    if (this.servers.some((one) => one.id === id)) return;
     const address = formatHost(target);
     const index = this.servers.findIndex((one) => one.address === address);
     const server = { address, target, id, isVoter: undefined, ownPort: target.port };
@@ -115,16 +131,34 @@ export class RolloutObserver {
     else if (this.servers[index]?.id === undefined) this.servers[index] = server;
   }
 
-  /** Keeps a planned server from being contacted, and samples it as down, unless the user named it. */
-  withhold(id: number): void {
-    const { address } = this.servers.find((one) => one.id === id) ?? {};
-    if (address && this.planned.has(id) && !this.named.includes(address))
-      this.withheld.add(address);
+  /** Frees an ID for a new address. Returns its old addresses, which are still sampled. */
+  release(id: number, to: HostPort): string[] {
+    const old = this.servers.filter((one) => one.id === id && one.address !== formatHost(to));
+    for (const server of old)
+      this.servers[this.servers.indexOf(server)] = { ...server, id: undefined, isVoter: false };
+    return old.map(({ address }) => address);
   }
 
-  /** Allows contacting a server that was withheld. */
-  confirm(target: HostPort): void {
-    this.withheld.delete(formatHost(target));
+  /** Whether ZooKeeper runs at an address that the user has named. */
+  async answers(target: HostPort): Promise<boolean> {
+    const server = {
+      address: formatHost(target),
+      target,
+      id: undefined,
+      isVoter: undefined,
+      ownPort: target.port,
+    };
+    return !isSilent(
+      await readServer(server, this.sampler.admin, { ...this.readOptions, isAllowed: () => true }),
+    );
+  }
+
+  /**
+   * Notes the list that a server was just started with. If it leads at once, `/zookeeper/config`
+   * keeps its old list until it has been a follower, so without `conf`, this one is used instead.
+   */
+  expectList(id: number, lines: ServerLines): void {
+    this.expected.set(id, parseDynamicConfig(formatLines(lines).join('\n')));
   }
 
   /**
@@ -159,6 +193,7 @@ export class RolloutObserver {
     const server = this.servers.find(({ address }) => address === member.address);
     if (!server) return;
     const conf = await readConf(server, sampler.admin, readOptions);
+    if (conf.kind === 'known' && conf.value.has('dataDirSize')) this.withConf.add(member.address);
     const bytes = await readDiskBytes(server, sampler.admin, readOptions, conf);
     if (hasLostFiles(member, bytes)) this.fileless.add(member.address);
     else if (bytes !== undefined) this.fileless.delete(member.address);
@@ -168,11 +203,12 @@ export class RolloutObserver {
     return [...this.planned.values()].includes(host);
   }
 
-  private async read(server: KnownServer): Promise<MemberSample> {
-    const { address, id, isVoter } = server;
-    return this.withheld.has(address)
-      ? { address, id, isVoter, kind: 'unreachable', failure: 'refused', reason: '', refusals: [] }
-      : readServer(server, this.sampler.admin, this.readOptions);
+  private selfReportOf(member: MemberSample): FullSelfReport | undefined {
+    const { id, address } = member;
+    if (roleOf(member) === 'follower') this.expected.delete(id);
+    const [selfReport, list] = [this.selfReports.get(address), this.expected.get(id)];
+    const isOutdated = list && roleOf(member) === 'leader' && !this.withConf.has(address);
+    return isOutdated && selfReport?.kind === 'opened' ? { ...selfReport, list } : selfReport;
   }
 
   private learn({ members }: DynamicConfig): void {
@@ -185,7 +221,9 @@ export class RolloutObserver {
   }
 
   private async sample(): Promise<EnsembleSample> {
-    const read = await Promise.all(this.servers.map((server) => this.read(server)));
+    const read = await Promise.all(
+      this.servers.map((server) => readServer(server, this.sampler.admin, this.readOptions)),
+    );
     const at = this.readOptions.now();
     this.selfReports.follow({ at, members: read });
     const members = read.map((member, index) => {
@@ -196,7 +234,7 @@ export class RolloutObserver {
         ...member,
         hasAnswered: this.answered.has(address),
         isDiscovered: !this.named.includes(address) && !isPlanned,
-        selfReport: this.selfReports.get(address),
+        selfReport: this.selfReportOf(member),
       };
     });
     const [list] = members.flatMap(({ selfReport }) =>
@@ -210,6 +248,13 @@ export class RolloutObserver {
         ...server,
         id: server.id ?? memberAt({ at, members: model.servers }, server.address)?.id,
       };
+    this.configs = new Map(
+      [model.leader ?? [], model.servers].flat().flatMap(({ id, address }) => {
+        const { selfReport } = members.find((one) => one.address === address) ?? {};
+        const config = selfReport?.kind === 'opened' ? selfReport.list : undefined;
+        return id !== undefined && config?.members.length ? [[id, config] as const] : [];
+      }),
+    );
     this.leaders.add(at, model);
     this.samples.push(sample);
     this.samples.splice(0, this.samples.length - MAX_SAMPLES);

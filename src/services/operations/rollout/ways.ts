@@ -22,19 +22,18 @@ const OWN_STABLE_MS = 3_000;
 export async function listWays(
   sampler: EnsembleSampler,
   {
-    isPlan,
+    isResize,
     local,
     signal,
-  }: { isPlan: boolean; local?: RolloutDriver | undefined; signal?: AbortSignal },
+  }: { isResize: boolean; local?: RolloutDriver | undefined; signal?: AbortSignal },
 ): Promise<RolloutWay[]> {
-  const driver = local ?? (isPlan ? undefined : await findSimulatedDriver(sampler));
+  const driver = local ?? (isResize ? undefined : await findSimulatedDriver(sampler));
   if (driver) return [{ kind: 'own', driver, stableMs: OWN_STABLE_MS }];
   const always: RolloutWay[] = [{ kind: 'guided' }, { kind: 'command' }];
   const pods = findPodGroup(sampler.route);
-  // A StatefulSet that isn't ours takes the user's own steps or command.
-  if (!pods || !(await readPods(pods, signal).catch(() => undefined))) return always;
-  // Only kubectl applies the stages of a manifest.
-  return [...(isPlan ? [] : always), { kind: 'kubectl', pods }];
+  // Any other StatefulSet takes the user's own steps or command.
+  if (isResize || !pods || !(await readPods(pods, signal).catch(() => undefined))) return always;
+  return [...always, { kind: 'kubectl', pods }];
 }
 
 /** Returns a driver that has the sandbox's servers restart themselves, or undefined for real ones. */

@@ -1,7 +1,7 @@
 import { PERMISSIONS, type AclEntry } from '../../../../domain/znodes/acl';
 import { updateAcl, type AclUpdate } from '../../../../domain/znodes/aclEdit';
 import { sameAcl } from '../../../../domain/znodes/aclText';
-import { ROLLOUT_LOCK, ROLLOUT_STEP, type ZPath } from '../../../../domain/znodes/path';
+import { ROLLOUT_LOCK, type ZPath } from '../../../../domain/znodes/path';
 import type { ZkReader } from '../../../../zk/api/client';
 import { isMasked, permits, type Identity } from '../../../../zk/api/permission';
 import type { RateLimiter } from '../../../../zk/api/rateLimiter';
@@ -50,7 +50,7 @@ export async function scanAcls(
     rateLimiter,
     acl: true,
     // They are temporary, and other rollouts must be able to read them.
-    isExcluded: (found) => found === ROLLOUT_LOCK || found === ROLLOUT_STEP,
+    isExcluded: (found) => found === ROLLOUT_LOCK,
   })) {
     znodes++;
     onProgress?.(znodes);

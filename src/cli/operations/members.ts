@@ -1,0 +1,184 @@
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../base/userError';
+import { formatServerLine } from '../../domain/common/serverLine';
+import {
+  describeChange,
+  type MemberRequest,
+  type NewServer,
+  parseNewServer,
+} from '../../domain/operations/rollout/members';
+import { describeStatus } from '../../domain/operations/rollout/rolloutText';
+import { listMembers, prepareResize } from '../../services/operations/rollout/prepareResize';
+import { Writer } from '../../zk/api/writer';
+import { defineCommand, EXIT, type OptionValues, UsageError } from '../shared/command';
+import { CONFIRM_OPTION, confirmChange } from '../shared/confirmation';
+import { CONNECTION } from '../shared/ensemble';
+import { formatName, formatTable, printError, singleLine, write } from '../shared/output';
+import {
+  ROLLOUT_OPTIONS,
+  type RolloutContext,
+  runRolloutCommand,
+  withServers,
+} from './rolloutCommand';
+
+const { group } = CONFIRM_OPTION.confirm;
+
+const options = {
+  add: {
+    type: 'string',
+    value: 'hosts',
+    multiple: true,
+    help: l10n.t('add these hosts, or whole server.N lines'),
+  },
+  remove: {
+    type: 'string',
+    value: 'servers',
+    multiple: true,
+    help: l10n.t('remove these servers, by ID or host'),
+  },
+  replace: {
+    type: 'string',
+    value: 'id=host',
+    multiple: true,
+    help: l10n.t('give a dead server’s ID to a new, empty host'),
+  },
+  ...ROLLOUT_OPTIONS,
+  gone: {
+    type: 'string',
+    value: 'ids',
+    group,
+    help: l10n.t(
+      'confirm that these servers’ hosts will never start again, and go on without them',
+    ),
+  },
+  'clients-moved': {
+    type: 'boolean',
+    group,
+    help: l10n.t('confirm that every client’s connect string names servers that stay'),
+  },
+} as const;
+
+type Values = OptionValues<typeof options>;
+
+export const command = defineCommand({
+  summary: l10n.t('List, add, remove or replace servers'),
+  description: l10n.t('Without --apply or --manual, a change only prints its steps.'),
+  arguments: [CONNECTION],
+  options,
+  examples: {
+    'zkw members prod': l10n.t('List the members'),
+    'zkw members prod --replace 3=zk4': l10n.t('Show how zk4 would replace the dead server 3'),
+    "zkw members prod --add zk4,zk5 --apply --run './rollout-step.sh {action} {host} {id} {servers}' --confirm prod":
+      l10n.t('Add two servers with the example script'),
+  },
+  errorCode: EXIT.inconclusive,
+  run({ connection }, values) {
+    const request = parseRequest(values);
+    const task = (context: RolloutContext) =>
+      request ? change(request, context, values) : list(context, values);
+    return withServers(connection, values, task, { canRecover: request !== undefined });
+  },
+});
+
+/** Returns undefined if the options ask for no change. */
+function parseRequest(values: Values): MemberRequest | undefined {
+  const split = (texts: string | readonly string[] = []) =>
+    [texts]
+      .flat()
+      .flatMap((text) => text.split(','))
+      .map((text) => text.trim());
+  const parse = (text: string): NewServer => {
+    const server = parseNewServer(text);
+    if (server) return server;
+    throw new UsageError(
+      l10n.t(
+        '{0} is not a host, such as zk4, or a line, such as server.4=zk4:2888:3888',
+        formatName(text),
+      ),
+    );
+  };
+  const [add, remove, gone] = [
+    split(values.add).map(parse),
+    split(values.remove),
+    split(values.gone),
+  ];
+  const [replace, another] = split(values.replace).map(parse);
+  if (another || (replace && replace.id === undefined))
+    throw new UsageError(l10n.t('--replace takes one ID and its new host, such as 3=zk4'));
+  if (!gone.every((id) => /^\d+$/.test(id)))
+    throw new UsageError(l10n.t('--gone takes server IDs, separated by commas'));
+  if (replace || add.length + remove.length + gone.length > 0)
+    return { add, remove, replace, gone: gone.map(Number) };
+  if (values.apply || values.manual)
+    throw new UsageError(l10n.t('choose one of {0}', '--add, --remove, --replace'));
+  return undefined;
+}
+
+async function list({ sampler }: RolloutContext, { json }: Values): Promise<number> {
+  const { members, warning } = await listMembers({ sampler });
+  const rows = members.map(({ id, line, status }) => ({
+    id,
+    host: line.host,
+    isVoter: line.role !== 'observer',
+    status,
+    line: `server.${id}=${formatServerLine(line)}`,
+  }));
+  if (json) await write(`${JSON.stringify({ members: rows, warning }, null, 2)}\n`);
+  else if (rows.length === 0) await write(`${l10n.t('A single standalone server.')}\n`);
+  else
+    await write(
+      formatTable(rows.map((row) => [`${row.id}`, row.host, describeStatus(row), row.line])),
+    );
+  if (warning !== undefined) printError(warning);
+  return EXIT.ok;
+}
+
+async function change(
+  request: MemberRequest,
+  context: RolloutContext,
+  values: Values,
+): Promise<number> {
+  const { sampler, client, ensemble } = context;
+  const acts = values.apply || values.manual;
+  // Testing the right to use reconfig counts as a write.
+  if (acts) await confirmChange({ ...values, client, ensemble });
+  const writer = acts ? new Writer(ensemble.name, client, () => true) : undefined;
+  const resize = await prepareResize(request, { sampler, writer }).catch((error: unknown) => {
+    if (error instanceof UserError) return error.message;
+    throw error;
+  });
+  if (typeof resize === 'string') {
+    await write(
+      values.json
+        ? `${JSON.stringify({ verdict: 'unsafe', explanation: [resize] }, null, 2)}\n`
+        : `${l10n.t('Refused. Nothing was changed.')}\n${singleLine(resize)}\n`,
+    );
+    return EXIT.failed;
+  }
+  const [changes, { notes }] = [describeChange(resize.change), resize];
+  if (!values.json) await write(`${[...changes, ...notes].join('\n')}\n\n`);
+
+  const { removed, replaced } = resize.change;
+  const leaving = [...removed.keys()].filter((id) => !request.gone?.includes(id));
+  const questions: Record<string, string> = {};
+  if (replaced !== undefined && !request.gone?.includes(replaced)) {
+    questions[`--gone ${replaced}`] = l10n.t(
+      'Two servers with one ID can lose writes. Will the old host of server {0} stay off for good?',
+      replaced,
+    );
+  }
+  if (leaving.length > 0 && !values['clients-moved']) {
+    questions['--clients-moved'] = l10n.t(
+      'Servers to remove: {0}. Does every client’s connect string name servers that stay?',
+      leaving.join(', '),
+    );
+  }
+  // A host that the user has typed needs no confirmation.
+  const typed = [request.add ?? [], request.replace ?? []].flat().map(({ host }) => host);
+  const on = [values.on ?? [], typed, request.remove ?? []].flat().join();
+  return runRolloutCommand(
+    context,
+    { ...values, on },
+    { resize, questions, json: { changes, notes } },
+  );
+}

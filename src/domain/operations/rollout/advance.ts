@@ -1,0 +1,321 @@
+import * as l10n from '@vscode/l10n';
+import type { EnsembleModel } from '../../health/monitoring/ensembleModel';
+import { hasLeader } from '../../rollout/election';
+import { hasMember } from '../../rollout/stages';
+import type { RolloutGoal, RolloutState, RolloutStep } from '../../rollout/state';
+import { isReady, isRecovery, type RolloutDecision } from './decide';
+import { findDisturbance, findStray, type RolloutBaseline } from './disturbance';
+import { isServing, type PendingAction } from './liveState';
+
+// A rollout's state machine. Times are in milliseconds, on the caller's clock.
+//
+//   watching ◀──▶ deciding ──▶ authorizing ──▶ acting ──▶ deciding …
+//
+// Any failure ends a restart. A resize first passes through `repairing`, which then takes the place
+// of `deciding`, and only restores a lost quorum or stops a new server that has other data.
+
+/** How long a refusal before the first step, or the need for a recovery, must last to be believed. */
+const PATIENCE_MS = 2_000;
+/** Some claims take several samples, however slow those are. */
+const MIN_SAMPLES = 4;
+/** How long an election may take, or an action may take to have an effect. */
+const SETTLE_MS = 10_000;
+/** A leader that is restarted to hand over may win the election again. */
+const MAX_HANDOVERS = 3;
+
+export interface RolloutRules {
+  readonly isResize: boolean;
+  /** Whether a person carries out the steps. */
+  readonly isManual: boolean;
+  readonly stepTimeoutMs: number;
+  readonly stableMs: number;
+}
+
+/** The servers at one moment, and what has become of the earlier effects. */
+export interface RolloutSample {
+  readonly state: RolloutState;
+  readonly model: EnsembleModel;
+  readonly goal: RolloutGoal;
+  readonly decision: RolloutDecision;
+  /** Whether every serving server has just committed for us. Only such a sample allows a step. */
+  readonly isFresh: boolean;
+  /** The latest action, until the servers show that it has happened. */
+  readonly pending?: PendingAction | undefined;
+  readonly isCommandRunning?: boolean;
+  /** Why the latest `authorize` or `act` has failed. */
+  readonly error?: string | undefined;
+  /** Set once the lock is lost, to say so. */
+  readonly lockLoss?: string | undefined;
+  readonly request?: 'stop' | 'skipWatch' | undefined;
+}
+
+type Activity =
+  /** Until `deadline`, a server that is starting or syncing doesn't count as a refusal. */
+  | {
+      readonly kind: 'deciding';
+      readonly since: number;
+      readonly samples: number;
+      readonly deadline: number;
+    }
+  | { readonly kind: 'authorizing'; readonly step: RolloutStep }
+  /** `safeAt` is when a step that a person has yet to begin was last known to be safe. */
+  | {
+      readonly kind: 'acting';
+      readonly step: RolloutStep;
+      readonly deadline: number;
+      readonly safeAt: number;
+    }
+  /** `label` names the first changed server, and is undefined in the last watch. */
+  | { readonly kind: 'watching'; readonly label: string | undefined; readonly until: number }
+  | { readonly kind: 'repairing'; readonly since: number };
+
+export interface RolloutPhase {
+  readonly rules: RolloutRules;
+  readonly activity: Activity;
+  readonly taken: readonly RolloutStep[];
+  /** The ensemble before the latest step or watch. Any other change to it is a failure. */
+  readonly baseline?: RolloutBaseline;
+  /** The number of steps before the latest watch. */
+  readonly watchedAfter?: number;
+  /** Why the rollout will end, and the number of steps before the repairs. */
+  readonly failure?: { readonly reason: string; readonly after: number };
+}
+
+export type RolloutEffect =
+  /** Take the next sample after a pause, or a fresh one at once. */
+  | { readonly kind: 'poll' | 'refresh' }
+  /** Get the consents and confirm the lock, then take a fresh sample if both are there. */
+  | { readonly kind: 'authorize'; readonly step: RolloutStep }
+  /** Start the step's command, and poll. */
+  | { readonly kind: 'act'; readonly step: RolloutStep }
+  | {
+      readonly kind: 'end';
+      readonly ending: 'done' | 'canceled' | 'failed';
+      readonly reasons: readonly string[];
+    };
+
+type Transition = readonly [RolloutPhase, RolloutEffect];
+type Handler<Kind> = (
+  phase: RolloutPhase,
+  activity: Extract<Activity, { kind: Kind }>,
+  sample: RolloutSample,
+  now: number,
+) => Transition;
+
+const POLL = { kind: 'poll' } as const;
+const CANCELED = { kind: 'end', ending: 'canceled', reasons: [] } as const;
+
+export const firstPhase = (rules: RolloutRules, now: number): RolloutPhase => ({
+  rules,
+  activity: { kind: 'deciding', since: now, samples: 0, deadline: 0 },
+  taken: [],
+});
+
+/** Returns the next phase, and the one effect that the caller must carry out before the next call. */
+export function advance(phase: RolloutPhase, sample: RolloutSample, now: number): Transition {
+  if (sample.error !== undefined) return fail(phase, sample, now, sample.error);
+  const { activity } = phase;
+  switch (activity.kind) {
+    case 'deciding':
+      return whileDeciding(phase, activity, sample, now);
+    case 'authorizing':
+      return whileAuthorizing(phase, activity, sample, now);
+    case 'acting':
+      return whileActing(phase, activity, sample, now);
+    case 'watching':
+      return whileWatching(phase, activity, sample, now);
+    case 'repairing':
+      return whileRepairing(phase, activity, sample, now);
+  }
+}
+
+const whileDeciding: Handler<'deciding'> = (phase, activity, sample, now) => {
+  const { taken, rules } = phase;
+  const { decision, request } = sample;
+  const trouble = findTrouble(phase, sample);
+  if (trouble !== undefined) return fail(phase, sample, now, trouble);
+  // A step has ended only once the servers would allow the next one.
+  if (request === 'stop' && (taken.length === 0 || isReady(decision))) return [phase, CANCELED];
+  if (!isReady(decision)) {
+    const isSyncing = 'reasons' in decision && decision.isWaiting && now < activity.deadline;
+    const [since, samples] = [isSyncing ? now : activity.since, activity.samples + 1];
+    const patienceMs = taken.length === 0 || isRecovery(decision) ? PATIENCE_MS : SETTLE_MS;
+    if (samples < MIN_SAMPLES || now - since <= patienceMs)
+      return [{ ...phase, activity: { ...activity, since, samples } }, POLL];
+    // A resize goes on after a recovery only if it began with one, or an agreed outage led to it.
+    const isExpected = rules.isResize && (taken.length === 0 || taken.at(-1)?.consent);
+    if (isRecovery(decision) && isExpected) return authorize(phase, decision.step);
+    const reason =
+      'reasons' in decision ? decision.reasons.join(' ') : l10n.t('The ensemble lost its quorum.');
+    return fail(phase, sample, now, reason);
+  }
+  if (!sample.isFresh) return [phase, { kind: 'refresh' }];
+  const watch = (label?: string): Transition => [
+    {
+      ...phase,
+      activity: { kind: 'watching', label, until: now + rules.stableMs },
+      baseline: toBaseline(sample, undefined),
+      watchedAfter: taken.length,
+    },
+    POLL,
+  ];
+  if (decision.kind !== 'step')
+    return taken.length > (phase.watchedAfter ?? 0)
+      ? watch()
+      : [phase, { kind: 'end', ending: 'done', reasons: [] }];
+  const changed = sample.state.filter(
+    ({ id }) => wasStarted(phase, id) && hasMember(sample.goal.membership, id),
+  );
+  // One of two voters can't serve until the other has restarted too.
+  const isWatchDue =
+    phase.watchedAfter === undefined && changed.every(({ status }) => isServing(status));
+  return isWatchDue && changed[0] ? watch(changed[0].label) : authorize(phase, decision.step);
+};
+
+/** A question or the lock may have taken any time, so the step must still be the right one. */
+const whileAuthorizing: Handler<'authorizing'> = (phase, { step }, sample, now) => {
+  const { taken, failure, rules } = phase;
+  const isHeldBack = sample.request === 'stop' || findTrouble(phase, sample) !== undefined;
+  const isRepair = step.consent === 'recovery' || failure !== undefined;
+  if (!sample.isFresh || !isDue(phase, sample, step) || (isHeldBack && !isRepair))
+    return [resume(phase, now, taken.length > 0 ? now + rules.stepTimeoutMs : 0), POLL];
+  const { status, isStale } = sample.state.find(({ id }) => id === step.id) ?? {};
+  if (countTries(phase, step) >= (status === 'leading' && !isStale ? MAX_HANDOVERS : 1)) {
+    const reason = l10n.t('Server {0} did not end up with the planned members.', step.label);
+    return fail(phase, sample, now, reason);
+  }
+  return [
+    {
+      ...phase,
+      activity: { kind: 'acting', step, deadline: now + rules.stepTimeoutMs, safeAt: now },
+      taken: [...taken, step],
+      // The report is about the failure, not about its repair.
+      ...(!failure && { baseline: toBaseline(sample, step) }),
+    },
+    { kind: 'act', step },
+  ];
+};
+
+const whileActing: Handler<'acting'> = (phase, activity, sample, now) => {
+  const { step, deadline } = activity;
+  const { isManual, stepTimeoutMs } = phase.rules;
+  const { pending } = sample;
+  // A command is left to finish, because a restart that is cut short leaves the server down.
+  const trouble = sample.isCommandRunning ? undefined : findTrouble(phase, sample);
+  const hasBegun = !pending || (pending.wasDown && step.action !== 'start');
+  if (isManual && step.action !== 'reconfig' && !hasBegun) {
+    if (sample.request === 'stop') return [phase, CANCELED];
+    const safeAt = step.action === 'start' || isDue(phase, sample, step) ? now : activity.safeAt;
+    // A person may take any time to begin.
+    if (trouble === undefined && now - safeAt <= SETTLE_MS)
+      return [{ ...phase, activity: { ...activity, safeAt, deadline: now + stepTimeoutMs } }, POLL];
+    const withdrawal = l10n.t('This step is no longer known to be safe. Don’t take it.');
+    return fail(phase, sample, now, [trouble ?? [], withdrawal].flat().join(' '));
+  }
+  if (trouble !== undefined) return fail(phase, sample, now, trouble);
+  if (!pending && !sample.isCommandRunning)
+    return [resume(phase, now, deadline), { kind: 'refresh' }];
+  if (now <= deadline) return [phase, POLL];
+  const seconds = Math.round(stepTimeoutMs / 1000);
+  const reason =
+    pending?.isCarriedOut && !pending.wasDown && step.action === 'restart'
+      ? l10n.t(
+          'The command succeeded, but server {0} did not restart within {1} s.',
+          step.label,
+          seconds,
+        )
+      : l10n.t('Server {0} did not finish its step within {1} s.', step.label, seconds);
+  return fail(phase, sample, now, reason);
+};
+
+const whileWatching: Handler<'watching'> = (phase, { until }, sample, now) => {
+  const trouble = findTrouble(phase, sample);
+  if (trouble !== undefined) return fail(phase, sample, now, trouble);
+  if (sample.request === 'stop') return [phase, CANCELED];
+  if (now < until && sample.request !== 'skipWatch') return [phase, POLL];
+  return [resume(phase, now, now + phase.rules.stepTimeoutMs), { kind: 'refresh' }];
+};
+
+const whileRepairing: Handler<'repairing'> = (phase, { since }, sample, now) => {
+  const { decision, state, model } = sample;
+  if (!model.hasQuorum || !hasLeader(state)) {
+    // An election may yet restore the quorum by itself.
+    if (isRecovery(decision) && now - since > PATIENCE_MS && countTries(phase, decision.step) === 0)
+      return authorize(phase, decision.step);
+    return now - since > SETTLE_MS ? endFailed(phase) : [phase, POLL];
+  }
+  const repair = phase.taken.slice(phase.failure?.after).at(-1);
+  if (repair?.action === 'stop') {
+    return endFailed(
+      phase,
+      l10n.t(
+        'Server {0} has now been stopped. Move its version-2 folders aside before you continue.',
+        repair.label,
+      ),
+    );
+  }
+  if (repair) return endFailed(phase, l10n.t('The quorum has been restored.'));
+  const stray = findStray(state);
+  if (!stray || !wasStarted(phase, stray.id)) return endFailed(phase);
+  return authorize(phase, { action: 'stop', id: stray.id, label: stray.label });
+};
+
+function fail(phase: RolloutPhase, sample: RolloutSample, now: number, reason: string): Transition {
+  const { failure, taken, rules } = phase;
+  if (failure || !rules.isResize || taken.length === 0 || sample.isCommandRunning)
+    return endFailed(phase, reason);
+  return [resume({ ...phase, failure: { reason, after: taken.length } }, now, 0), POLL];
+}
+
+function endFailed(phase: RolloutPhase, ...more: string[]): Transition {
+  const reasons = [...new Set([phase.failure?.reason ?? [], more].flat())];
+  return [phase, { kind: 'end', ending: 'failed', reasons }];
+}
+
+const authorize = (phase: RolloutPhase, step: RolloutStep): Transition => [
+  { ...phase, activity: { kind: 'authorizing', step } },
+  { kind: 'authorize', step },
+];
+
+/** Returns to choosing the next step, or the next repair. */
+const resume = (phase: RolloutPhase, since: number, deadline: number): RolloutPhase => ({
+  ...phase,
+  activity: phase.failure
+    ? { kind: 'repairing', since }
+    : { kind: 'deciding', since, samples: 0, deadline },
+});
+
+/** Returns what has gone wrong that no step explains, unless the rollout has already failed. */
+function findTrouble(
+  { baseline, failure }: RolloutPhase,
+  sample: RolloutSample,
+): string | undefined {
+  const { lockLoss, state, model, pending } = sample;
+  if (failure) return undefined;
+  return lockLoss ?? (baseline && findDisturbance(baseline, state, model, !pending));
+}
+
+function isDue(
+  { failure }: RolloutPhase,
+  { decision, state }: RolloutSample,
+  step: RolloutStep,
+): boolean {
+  if (failure && step.action === 'stop') return findStray(state)?.id === step.id;
+  return decision.kind === 'step' && isSameStep(decision.step, step);
+}
+
+const toBaseline = ({ state, model, goal }: RolloutSample, step: RolloutStep | undefined) => ({
+  step,
+  state,
+  model,
+  goal,
+});
+
+const wasStarted = ({ taken }: RolloutPhase, id: number): boolean =>
+  taken.some((step) => step.id === id && (step.action === 'start' || step.action === 'restart'));
+
+const countTries = ({ taken }: RolloutPhase, step: RolloutStep): number =>
+  taken.filter((other) => isSameStep(step, other)).length;
+
+const isSameStep = (a: RolloutStep, b: RolloutStep): boolean =>
+  JSON.stringify(a) === JSON.stringify(b);

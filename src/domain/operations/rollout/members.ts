@@ -1,0 +1,247 @@
+import * as l10n from '@vscode/l10n';
+import { UserError } from '../../../base/userError';
+import {
+  addressesOf,
+  bareHost,
+  formatServerLine,
+  hostText,
+  isHost,
+  isWildcardAddress,
+  readServerEntry,
+  type ServerLine,
+} from '../../common/serverLine';
+import type { RolloutMembership } from '../../rollout/state';
+import { displayName } from '../../znodes/displayName';
+
+/** Server lines by ID. */
+export type ServerLines = ReadonlyMap<number, ServerLine>;
+/** Each server's own list, by its ID. */
+export type ServerLists = ReadonlyMap<number, ServerLines>;
+
+/** A server that the user names by its host, or by its whole line. */
+export interface NewServer {
+  readonly id?: number | undefined;
+  readonly host: string;
+  readonly line?: ServerLine | undefined;
+}
+
+/** The changes that the user asks for. All other members stay. */
+export interface MemberRequest {
+  readonly add?: readonly NewServer[] | undefined;
+  /** IDs, hosts or whole lines. */
+  readonly remove?: readonly string[] | undefined;
+  /** The ID of a dead member, and its new host. */
+  readonly replace?: NewServer | undefined;
+  /** The members whose hosts will never start again. They are removed, unless they are replaced. */
+  readonly gone?: readonly number[] | undefined;
+}
+
+/** A request, resolved against the servers' lists. It is the same at every point of a resize. */
+export interface MemberChange {
+  /** The members to end with. */
+  readonly members: ServerLines;
+  readonly added: ServerLines;
+  readonly removed: ServerLines;
+  readonly replaced: number | undefined;
+}
+
+/** Parses `zk4`, `4=zk4` or `server.4=zk4:2888:3888`. Returns undefined for anything else. */
+export function parseNewServer(text: string): NewServer | undefined {
+  const [, id, value = ''] = /^(?:(?:server\.)?(\d{1,15})=)?(.*)$/s.exec(text.trim()) ?? [];
+  const entry = readServerEntry(`server.${id}`, value);
+  const line = typeof entry === 'object' ? entry.line : undefined;
+  if (!isHost(line ? hostText(line.host) : value)) return undefined;
+  return { id: id === undefined ? id : Number(id), host: line?.host ?? bareHost(value), line };
+}
+
+/** Returns `server.N=…` for each line. */
+export const formatLines = (lines: ServerLines): string[] =>
+  [...lines].map(([id, line]) => `server.${id}=${formatServerLine(line)}`);
+
+const sortLines = (lines: Iterable<readonly [number, ServerLine]>): ServerLines =>
+  new Map([...lines].sort(([a], [b]) => a - b));
+
+/** Returns every listed server as the others address it, since it may list itself as `0.0.0.0`. */
+export function mergeLists(lists: ServerLists): ServerLines {
+  const all = [...lists].toReversed();
+  const own = all.flatMap(([owner, list]) => [...list].filter(([id]) => id === owner));
+  const others = all.flatMap(([owner, list]) => [...list].filter(([id]) => id !== owner));
+  return sortLines([...own, ...others]);
+}
+
+const keyOfAddress = (line: ServerLine): string =>
+  addressesOf(line)
+    .map(({ host, quorumPort, electionPort }) => [host.toLowerCase(), quorumPort, electionPort])
+    .sort()
+    .join();
+
+/** Whether the other servers reach both lines at the same hosts and ports. */
+export const haveSameAddress = (a: ServerLine | undefined, b: ServerLine | undefined): boolean =>
+  a !== undefined && b !== undefined && keyOfAddress(a) === keyOfAddress(b);
+
+/**
+ * Resolves a request.
+ * @param live the servers that the running servers list
+ * @param earlier the servers that an unfinished resize has seen, which may be in no list now
+ * @throws UserError if no rollout can make this change
+ */
+export function resolveChange(
+  { add = [], remove = [], replace, gone = [] }: MemberRequest,
+  live: ServerLines,
+  earlier: ServerLines,
+): MemberChange {
+  const known = new Map([...earlier, ...live]);
+  const added = new Map<number, ServerLine>();
+  for (const server of add) {
+    const id = server.id ?? findHost(server.host, known) ?? Math.max(...known.keys()) + 1;
+    const line = live.get(id) ?? placeServer(id, server, known, 'participant');
+    if (
+      !haveSameAddress(line, server.line ?? { ...line, host: server.host }) ||
+      (server.line ?? line).role !== line.role
+    ) {
+      throw new UserError(
+        l10n.t(
+          'Server {0} already runs as {1}. Give the new server another ID.',
+          id,
+          formatServerLine(line),
+        ),
+      );
+    }
+    known.set(id, line);
+    added.set(id, line);
+  }
+  const leaving = [...remove, ...gone.filter((id) => id !== replace?.id).map(String)];
+  const removed = new Map(leaving.map((name) => findMember(name, known)));
+  const both = [...added.keys()].find((id) => removed.has(id) && !gone.includes(id));
+  if (both !== undefined)
+    throw new UserError(l10n.t('Server {0} can’t both join and leave.', both));
+  const members = new Map([...live, ...added]);
+  for (const id of removed.keys()) for (const lines of [members, added]) lines.delete(id);
+  if (replace) {
+    if (add.length + leaving.length > 0)
+      throw new UserError(l10n.t('Replace one server at a time, without other changes.'));
+    const [id, { role }] = findMember(`${replace.id}`, live);
+    members.set(id, { ...placeServer(id, replace, live, role), role });
+  }
+  if (live.size < 2 || [...members.values()].filter(({ role }) => role !== 'observer').length < 2)
+    throw new UserError(describeSingleServer());
+  return { members: sortLines(members), added, removed, replaced: replace?.id };
+}
+
+export const describeSingleServer = (): string =>
+  l10n.t(
+    'A rollout can’t turn a single server into an ensemble, or the reverse: empty servers could discard the data. Follow the steps in PLAN.md.',
+  );
+
+function findHost(host: string, lines: ServerLines): number | undefined {
+  const [first, second] = [...lines].filter(
+    ([, line]) => line.host.toLowerCase() === host.toLowerCase(),
+  );
+  if (!second) return first?.[0];
+  throw new UserError(l10n.t('Several servers run on {0}. Give a whole server.N line.', host));
+}
+
+function findMember(name: string, lines: ServerLines): [number, ServerLine] {
+  const server = /^\d+$/.test(name) ? undefined : parseNewServer(name);
+  const id = server ? (server.id ?? findHost(server.host, lines)) : Number(name);
+  const line = id === undefined ? undefined : lines.get(id);
+  if (id !== undefined && line && (server ?? line).host.toLowerCase() === line.host.toLowerCase())
+    return [id, line];
+  const choices = [...lines].map(([member, { host }]) => `${member} (${host})`).join(', ');
+  throw new UserError(
+    l10n.t('{0} does not name one server. Use one of: {1}', displayName(name), choices),
+  );
+}
+
+/** Returns a new server's line. A bare host gets a member's ports, and listens as that member does. */
+function placeServer(
+  id: number,
+  { host, line: given }: NewServer,
+  others: ServerLines,
+  role: ServerLine['role'],
+): ServerLine {
+  const like = others.get(id) ?? [...others.values()][0];
+  const isBound = !isWildcardAddress(like?.clientHost ?? '::');
+  const canCopy = like && !like.others && (!isBound || like.clientHost === like.host);
+  const line = given ?? (canCopy && { ...like, host, role, ...(isBound && { clientHost: host }) });
+  if (!line)
+    throw new UserError(
+      l10n.t(
+        'The members have several addresses each, so give a whole server.N line for {0}.',
+        host,
+      ),
+    );
+  const isTaken = [...others].some(
+    ([other, its]) =>
+      other !== id &&
+      its.host === host &&
+      (its.quorumPort === line.quorumPort || its.electionPort === line.electionPort),
+  );
+  if (isTaken)
+    throw new UserError(l10n.t('Server {0} would have the address of another server.', id));
+  return line;
+}
+
+/** The servers that a change adds, removes or replaces. */
+export const listNamed = ({ added, removed, replaced }: MemberChange): number[] =>
+  [...added.keys(), ...removed.keys(), replaced ?? []].flat();
+
+/** Says where the lists differ from these members, apart from the `named` servers. */
+export function findUnexplained(
+  lists: ServerLists,
+  members: ServerLines,
+  named: readonly number[],
+): string | undefined {
+  const disputed = [...lists].flatMap(([owner, list]) =>
+    [...list.keys(), ...members.keys()].filter((id) => {
+      const [its, ours] = [list.get(id), members.get(id)];
+      return (
+        !named.includes(id) &&
+        (its?.role !== ours?.role || (id !== owner && !haveSameAddress(its, ours)))
+      );
+    }),
+  );
+  if (disputed.length === 0) return undefined;
+  return l10n.t(
+    'The member lists differ about server {0}. Finish that change first. If the servers’ files agree, add conf to 4lw.commands.whitelist: without it, a leader can report an old list.',
+    [...new Set(disputed)].join(', '),
+  );
+}
+
+/** Returns the list of server `owner` as the planner sees it. */
+export const toMembership = (
+  list: ServerLines,
+  { members, replaced }: MemberChange,
+  owner?: number,
+): RolloutMembership =>
+  [...list].map(([id, line]) => ({
+    id,
+    isVoter: line.role !== 'observer',
+    ...(id === replaced &&
+      id !== owner &&
+      !haveSameAddress(line, members.get(id)) && { hasOldAddress: true }),
+  }));
+
+/**
+ * Returns the lines for one server's file. It keeps the address that it lists itself with, because
+ * it may be unable to bind its own name. A new server uses a wildcard if all members do.
+ */
+export function withOwnAddress(id: number, list: ServerLines, lists: ServerLists): ServerLines {
+  const line = list.get(id);
+  if (!line) return list;
+  const hosts = [...lists].map(([owner, its]) => its.get(owner)?.host ?? '');
+  const host = (hosts.every(isWildcardAddress) ? hosts[0] : undefined) ?? line.host;
+  return new Map(list).set(id, {
+    ...(lists.get(id)?.get(id) ?? { ...line, host }),
+    role: line.role,
+  });
+}
+
+/** Describes a change, one server per line: `+ server.4=zk4:2888:3888:participant`. */
+export const describeChange = ({ members, added, removed, replaced }: MemberChange): string[] => [
+  ...formatLines(added).map((line) => `+ ${line}`),
+  ...formatLines(removed).map((line) => `- ${line}`),
+  ...formatLines(new Map([...members].filter(([id]) => id === replaced))).map(
+    (line) => `~ ${line}`,
+  ),
+];
