@@ -1,12 +1,11 @@
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import fc from 'fast-check';
+import { promisify } from 'node:util';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { seedFrom } from '../../tools/long';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import type { ZkServer } from '../../tools/zookeeper/zkServer.mjs';
 import { startRunCommand, startWorkload } from '../rolloutSupport';
@@ -57,32 +56,53 @@ test('restarts five servers with one leader change', async ({ annotate }) => {
   await annotate(JSON.stringify(report));
 });
 
-const seed = seedFrom('ZKW_RESTART_SEED');
+test.each([1, 2])(
+  'holds its lock for the step after one Ctrl+C, and exits after two (%i)',
+  async (presses) => {
+    const step = { mayGoOn: false };
+    const { ensemble, args, acted, first, second, leader } = await setUp(3, async (server) => {
+      await vi.waitUntil(() => step.mayGoOn, { timeout: 120_000 });
+      if (presses === 1) await server.restart('listening');
+    });
+    onTestFinished(() => void (step.mayGoOn = true));
+    const child = spawn(process.execPath, [program, ...args]);
+    const closed = once(child, 'close');
+    let output = '';
+    for (const stream of [child.stdout, child.stderr])
+      stream.on('data', (data) => (output += String(data)));
+    await expect.poll(acted).toEqual([first.id]);
+    child.kill('SIGINT');
+    await expect.poll(() => output).toContain('stopping after this step');
+    expect((await zkw(['restart', ensemble.connectString])).stdout).toContain(
+      'Another rollout is acting',
+    );
+    if (presses === 1) step.mayGoOn = true;
+    else child.kill('SIGINT');
+    expect([(await closed)[0], acted()]).toEqual([1, [first.id]]);
+    expect(output).toContain(
+      presses === 1 ? `Servers restarted: ${first.id}.` : 'Check 127.0.0.1 before',
+    );
+    const rest = [...(presses === 1 ? [] : [first]), second, leader].map(({ id }) => id);
+    expect(output).toContain(`${ensemble.connectString} ${rest.join(' ')} --apply`);
+  },
+);
 
-test(`finishes although zkw is killed at random points (seed ${seed})`, async ({ annotate }) => {
-  const { args, acted, load, startClients } = await setUp(5);
+test('restarts four of five voters with consent, while the gate refuses', async () => {
+  const { ensemble, args, acted, first, startClients } = await setUp(5);
+  await first.kill();
   const workload = await startClients();
-  const delays = fc.sample(fc.noBias(fc.integer({ min: 300, max: 3_000 })), { seed, numRuns: 6 });
-  let [kills, code] = [0, null as number | null];
-  for (const [index, delay] of [...delays, undefined].entries()) {
-    const child = spawn(process.execPath, [program, ...args], { stdio: 'ignore' });
-    const exit = once(child, 'exit');
-    // A rerun first waits out the old lock, so every other delay counts from its first action.
-    const before = acted().length;
-    const isDue = () => index % 2 === 1 || acted().length > before || child.exitCode !== null;
-    await expect.poll(isDue, { timeout: 120_000 }).toBe(true);
-    // After the last step, a new run may rightly begin a new rollout.
-    if (delay !== undefined)
-      void sleep(delay).then(() => new Set(acted()).size < 5 && child.kill('SIGKILL'));
-    [code] = (await exit) as [number | null];
-    if (code !== null) break;
-    kills++;
-  }
-  expect([code, new Set(acted()).size, load.most]).toEqual([0, 5, 1]);
-  expect(kills).toBeGreaterThan(0);
-  const report = await workload.verify();
-  expect(report.leaderChanges).toBe(1);
-  await annotate(JSON.stringify({ ...report, kills, acted: acted() }));
+  const gate = await zkw(['restart', ensemble.connectString]);
+  expect([gate.code, gate.stdout]).toEqual([
+    1,
+    expect.stringContaining(`Server ${first.id} is down`),
+  ]);
+  expect([(await zkw(args)).stdout, acted()]).toEqual([
+    expect.stringContaining('--allow-degraded'),
+    [],
+  ]);
+  const { code, stdout } = await zkw([...args, '--allow-degraded']);
+  expect([code, acted().length, first.isRunning], stdout).toEqual([0, 4, false]);
+  expect((await workload.verify()).leaderChanges).toBe(1);
 });
 
 test('lets only one of two rollouts from different homes act, 20 times', async () => {
@@ -94,7 +114,7 @@ test('lets only one of two rollouts from different homes act, 20 times', async (
   });
   const homes = await mkdtemp(join(tmpdir(), 'homes-'));
   onTestFinished(() => rm(homes, { recursive: true }));
-  // Each round leaves an unfinished step. The flag accepts that, but never a lock that is held.
+  // The flag never accepts a lock that is held.
   const accepting = [...args, '--allow-unlocked'];
   for (let round = 1; round <= 20; round++) {
     rival.hasEnded = false;
@@ -137,7 +157,7 @@ test('refuses while another voter is down or frozen', async () => {
   expect(await gate()).toBe(1);
   const { code, stdout } = await zkw(args);
   expect([code, acted()]).toEqual([1, []]);
-  expect(stdout).toContain(`Server ${second.id} is not serving.`);
+  expect(stdout).toContain(`Server ${second.id} is down. Start it first.`);
 });
 
 // The leader drops the server in both freezes, but only in the longer one do two queries time out.
@@ -180,7 +200,7 @@ test('refuses with two leaders', async () => {
   expect(stdout).toContain('The servers disagree about the ensemble.');
 });
 
-test('stops at a server that fails to start, explains why, and continues later', async () => {
+test('stops at a server that fails to start, explains why, and gives the command for the rest', async () => {
   // Like systemd, the command succeeds even if the server exits at once.
   const scene = await setUp(3, (server) => server.restart('listening').catch(() => {}));
   const { ensemble, args, acted, leader, first, second } = scene;
@@ -195,8 +215,13 @@ test('stops at a server that fails to start, explains why, and continues later',
   expect(await ensemble.leader()).toBe(leader);
 
   await writeFile(myid, `${second.id}\n`);
-  const again = await zkw(args);
-  expect(again.code, again.stdout + again.stderr).toBe(0);
+  const [, rest = ''] = stdout.split('To restart the rest, run:');
+  await promisify(execFile)('sh', [
+    '-c',
+    rest.replace('zkw', '"$0" "$1"'),
+    process.execPath,
+    program,
+  ]);
   expect(acted().slice(2)).toEqual([second.id, leader.id]);
   expect((await workload.verify()).leaderChanges).toBe(1);
 });

@@ -57,7 +57,8 @@ test('restarts three servers under load, through the address of the first', asyn
 
   expect(code, stdout + stderr).toBe(0);
   expect(stdout).toContain('Done. Steps taken: 3.');
-  expect(stdout).toContain(`zkw rebalance ${address}`);
+  // These servers don't list their clients, so rebalancing couldn't work.
+  expect(stdout).not.toContain('zkw rebalance');
   expect(command.requests.map(({ id }) => id)).toEqual([...followers, leader].map(({ id }) => id));
   const { stdout: system } = await zkw(['ls', ensemble.connectString, '/zookeeper']);
   expect([system.includes('quota'), system.includes('zkw')]).toEqual([true, false]);

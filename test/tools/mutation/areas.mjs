@@ -33,8 +33,8 @@ export const AREAS = {
     tests: ['domain/rollout/{nextStep,steps}'],
   },
   rollout: {
-    sources: ['domain/operations/rollout/{decide,liveState,disturbance}'],
-    tests: ['domain/operations/rollout/{decide,liveState,disturbance}'],
+    sources: ['domain/operations/rollout/{advance,decide,liveState,disturbance,members}'],
+    tests: ['domain/operations/rollout/{advance,decide,liveState,disturbance,members}'],
   },
   heap: {
     sources: ['domain/capacity/ensemble/heap', 'domain/capacity/plan/machine'],

@@ -52,7 +52,7 @@ export const PROGRAMS = {
     find: () => findZooKeeper('3.9'),
     debian: 'libzookeeper-java',
     hint: 'set ZOOKEEPER_HOME to an Apache 3.9 release',
-    usedBy: ['apply.long.test', 'campaign/lab', 'kubernetes/cluster', 'planServers'],
+    usedBy: ['members.long.test', 'campaign/lab', 'kubernetes/cluster', 'planServers'],
   },
   "Debian's ZooKeeper": {
     find: inShell('test -r /usr/share/java/zookeeper.jar'),

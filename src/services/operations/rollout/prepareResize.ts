@@ -126,7 +126,7 @@ async function survey({ sampler, signal = new AbortController().signal }: Resize
   // A standalone server has the ID 0.
   if (live.size === 0 && !serverWithId(observer.model, 0)) {
     const judgment = unknownMembers(observer.model);
- const advice = 'nextStep' in judgment ? judgment.nextStep : '';
+    const advice = 'nextStep' in judgment ? judgment.nextStep : '';
     throw new UserError(
       observer.model.hasQuorum
         ? `${judgment.evidence} ${advice}`

@@ -28,6 +28,8 @@ interface Run {
   readonly committed: List;
   /** Whether a host was declared gone, and then it or another stopped server came back. */
   readonly hasReturned: boolean;
+  /** A member that is dead from the start, and stays so. */
+  readonly dead?: number;
 }
 
 function show(run: Run): string {
@@ -75,7 +77,7 @@ function loseHost(run: Run, step: RolloutStep | undefined): Run[] {
   if (run.hasFailed || !(isLong || (isPlain && goal.length <= 5))) return [];
   return ensemble.servers.flatMap(({ id, list }) => {
     const rest = `${goal.slice(0, id - 1)}-${goal.slice(id)}`;
-    if (countVoters(rest) === 0) return [];
+    if (countVoters(rest) === 0 || id === run.dead) return [];
     const sent =
       step?.id === id && 'list' in step && !committed ? toList(step.list, goal.length) : list;
     const diedBetween = [list, sent] as const;
@@ -95,7 +97,7 @@ function surprises(run: Run, isChange: boolean): Run[] {
   const back = { isUp: true, isGone: false, diedBetween: undefined, isHidden: !!gone?.diedBetween };
   const returns = gone?.list && isThorough ? settle(change(ensemble, gone.id, back)) : [];
   const events = ensemble.servers.flatMap(({ id, isUp, list, isGone }) => {
-    if (isGone) return [];
+    if (isGone || id === run.dead) return [];
     if (isUp) return hasFailed ? [] : stop(ensemble, id);
     const canReturn = hasFailed && list !== '' && (goal[id - 1] !== '-' || isListed(ensemble, id));
     return canReturn ? settle(change(ensemble, id, { isUp: true })) : [];
@@ -129,13 +131,18 @@ function check(run: Run, isChange: boolean): { during: Run[]; after: Run[]; step
   const { ensemble, goal, committed, hasFailed, hasRecord } = run;
   const method = committed ? 'reconfig' : 'restarts';
   const gone = findGone(run);
-  const target = { membership: toMembership(goal), method, gone: gone && [gone.id] } as const;
+  const target = {
+    membership: toMembership(goal),
+    method,
+    gone: gone && [gone.id],
+    skipped: run.dead ? [run.dead] : [],
+  } as const;
   const next = nextStep(observe(ensemble), target);
   const fail = (what: string): never => {
     throw new Error(`${what}: ${JSON.stringify(next)}\n${show(run)}`);
   };
   const isReached = ensemble.servers.every(({ id, isUp, isAttached, isStale, list }) => {
-    if (goal[id - 1] === '-') return !isUp;
+    if (goal[id - 1] === '-' || id === run.dead) return !isUp;
     return (isAttached || (!isUp && goal[id - 1] === 'o')) && !isStale && list === goal;
   });
   if (next.kind === 'done' && !isReached) fail('Done too early');
@@ -170,6 +177,7 @@ function check(run: Run, isChange: boolean): { during: Run[]; after: Run[]; step
   }
   const { step } = next;
   if (step.id === gone?.id && step.action !== 'reconfig') fail('Acts on the gone host');
+  if (step.id === run.dead) fail('Acts on the dead member');
   const isUp = ensemble.servers[step.id - 1]?.isUp;
   if (step.action !== 'reconfig' && (step.action === 'start') === isUp) fail('Wrong action');
   if ((step.consent === 'recovery') !== (ensemble.leader === 0)) fail('Wrong consent');
@@ -239,6 +247,15 @@ const runsOf = (from: List, to: List, method: RolloutGoal['method'], stale: numb
     committed: method === 'reconfig' ? from : '',
   }));
 
+const withDead = (runs: Run[], dead: number): Run[] =>
+  runs
+    .filter(({ ensemble }) => ensemble.leader !== dead)
+    .map((run) => ({
+      ...run,
+      dead,
+      ensemble: change(run.ensemble, dead, { isUp: false, isAttached: false, isHidden: true }),
+    }));
+
 const RESTARTS = ['v', 'vv', 'vvv', 'vvvv', 'vvvvv', 'vvvvvv', 'vvvvvvv', 'vo', 'vvo', 'ovvvo'];
 
 /** Changes of up to four servers also run backward, since a run may go back after its last step. */
@@ -279,7 +296,32 @@ describe('with every leader, interruption, failure, lost host and reversal, the 
     expect(explore(runs, false)).toBeGreaterThan(runs.length);
   });
 
+  it.each(['ovvv', 'ovvvvv', 'vvvvv', 'vvvvvo'])(
+    'safely restarts %s while server 1 is dead',
+    (list) => {
+      const runs = withDead(runsOf(list, list, 'restarts', idsOf(list)), 1);
+      expect(explore(runs, false)).toBeGreaterThan(runs.length);
+    },
+  );
+
+  it.each(['vvv', 'vvvv', 'vvvo'])('refuses to restart %s while server 1 is dead', (list) => {
+    const goal = { membership: toMembership(list), method: 'restarts', skipped: [1] } as const;
+    for (const { ensemble } of withDead(runsOf(list, list, 'restarts', idsOf(list)), 1))
+      expect(nextStep(observe(ensemble), goal)).toEqual({
+        kind: 'blocked',
+        reason: 'Server 1 is down. Start it first.',
+      });
+  });
+
   describe.each(['restarts', 'reconfig'] as const)('by %s', (method) => {
+    it.each([
+      ['ovvv-', 'ovvvv'],
+      ['ovvvv', 'ovvv-'],
+    ])('safely changes %s to %s while the observer is dead', (from, to) => {
+      const runs = withDead(runsOf(from, to, method, []), 1);
+      expect(explore(runs, true)).toBeGreaterThan(runs.length);
+    });
+
     it.each([...CHANGES, ...(isLong ? LONG_CHANGES : [])])(
       'safely changes %s to %s',
       // The largest changes have over a million states.

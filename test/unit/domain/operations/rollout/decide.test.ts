@@ -104,7 +104,7 @@ describe('the decision', () => {
       [disagree, 'The servers have different member lists.'],
     ],
     ['has just begun to lead too', server(1, { role: 'leader' }), 'unsafe', [disagree]],
-    ['is down', silent(1, 'refused'), 'unsafe', ['Server 1 is not serving. Bring it back first.']],
+    ['is down', silent(1, 'refused'), 'unsafe', ['Server 1 is down. Start it first.'], false],
     ['is joining', electing('s1'), 'unsafe', ['Server 1 is not serving. Bring it back first.']],
     [
       'lags',

@@ -154,11 +154,7 @@ describe('a step has happened', () => {
     evidence: Partial<PendingAction> = {},
   ) => {
     const model = modelOf(...(first ? [first] : []), server(2), server(3));
-    return hasHappened(
-      { step, at: 0, sessionId: `${1n << 56n}`, epoch: 1, ...evidence },
-      model,
-      status,
-    );
+    return hasHappened({ step, at: 0, sessionId: 1n << 56n, epoch: 1, ...evidence }, model, status);
   };
   const [wasDown, isCarriedOut] = [true, true];
   const [elected, started] = [{ epoch: 0 }, { sessionId: undefined }];
@@ -249,14 +245,6 @@ describe('a step has happened', () => {
     ['it has no address', false, undefined, 'unknown', { isCarriedOut }],
   ])('for a stop, if %s: %s', (_, expected, first, status, evidence) => {
     expect(happened({ ...restart, action: 'stop' }, first, status, evidence)).toBe(expected);
-  });
-
-  it.each([
-    ['vvv', true],
-    ['vvo', false],
-  ])('for a reconfig to %s, if the leader has three voters: %s', (list, expected) => {
-    const step = { ...restart, action: 'reconfig', list: toMembership(list) } as const;
-    expect(happened(step, server(1), 'synced')).toBe(expected);
   });
 });
 

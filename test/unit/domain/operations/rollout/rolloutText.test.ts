@@ -10,7 +10,11 @@ import { ensembleOf, observe, toMembership } from '../../rollout/ensembleSupport
 const GROW = { membership: toMembership('vvvvv'), method: 'restarts', gone: [] } as const;
 const DEAD = { status: 'down', list: undefined } as const;
 
-function advise(list: string, changes: Record<number, Partial<RolloutServer>>, goal?: RolloutGoal) {
+function advise(
+  list: string,
+  changes: Record<number, Partial<RolloutServer>>,
+  goal: RolloutGoal = { membership: toMembership(list), method: 'restarts' },
+) {
   const state = observe(ensembleOf(list, 1)).map((one) => ({ ...one, ...changes[one.id] }));
   return describeWayOut(state, goal).join('\n');
 }
@@ -25,7 +29,7 @@ it('does not ask why a server that was removed is out of sync', () => {
   const goal = { ...GROW, membership: three };
   const outside = { 4: { status: 'outside' } } as const;
   expect(advise('vvvv', outside, goal)).toContain('why server 4 is not in sync');
-  expect(advise('vvvv', { ...outside, 1: { list: three } }, goal)).toMatch(/^To continue/);
+  expect(advise('vvvv', { ...outside, 1: { list: three } }, goal)).toBe('');
 });
 
 it('names every outage, also after a recovery', () => {
@@ -40,8 +44,8 @@ it('names every outage, also after a recovery', () => {
 });
 
 describe('the advice at a stop', () => {
-  it('only says how to go on if no member is missing', () => {
-    expect(advise('vvv--', {}, GROW)).toMatch(/^To continue[^\n]*$/);
+  it('is empty if no member is missing', () => {
+    expect(advise('vvv--', {}, GROW)).toBe('');
   });
 
   it('offers both ways past a member that is down, but not past one that has yet to join', () => {
@@ -51,7 +55,7 @@ describe('the advice at a stop', () => {
   });
 
   it('does not offer to drop a member in a plain restart', () => {
-    expect(advise('vvv', { 3: DEAD })).toMatch(/start server 3\.\n[^\n]*start over\.$/);
+    expect(advise('vvv', { 3: DEAD })).toMatch(/start server 3\.$/);
   });
 
   it('puts a lost quorum first', () => {
@@ -78,10 +82,13 @@ describe('the advice at a stop', () => {
 it('does not miss a retired server that only a returning stray lists', () => {
   const voters = (...ids: number[]) => ids.map((id) => ({ id, isVoter: true }));
   const missing = (...leaders: number[]) =>
-    listMissing([
-      { id: 1, label: '1', status: 'leading', list: voters(...leaders), isStale: false },
-      { id: 2, label: '2', status: 'outside', list: voters(1, 2, 3), isStale: false },
-      { id: 3, label: '3', ...DEAD, isStale: false },
-    ]).map(({ id }) => id);
+    listMissing(
+      [
+        { id: 1, label: '1', status: 'leading', list: voters(...leaders), isStale: false },
+        { id: 2, label: '2', status: 'outside', list: voters(1, 2, 3), isStale: false },
+        { id: 3, label: '3', ...DEAD, isStale: false },
+      ],
+      GROW,
+    ).map(({ id }) => id);
   expect([missing(1), missing(1, 2)]).toEqual([[], [3]]);
 });

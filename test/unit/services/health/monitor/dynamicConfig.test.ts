@@ -13,7 +13,7 @@ const votesOf = (...lines: readonly string[]) =>
 
 describe('parseDynamicConfig', () => {
   it('returns members sorted by ID', () => {
-    expect(membersOf(CONFIG)).toEqual([
+    expect(membersOf(CONFIG)).toMatchObject([
       {
         id: 1,
         isVoter: true,

@@ -1,22 +1,9 @@
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
-import { hostname, tmpdir, userInfo } from 'node:os';
-import { join } from 'node:path';
+import { hostname, userInfo } from 'node:os';
 import { describe, it, type TestContext } from 'vitest';
 import { createSampler } from '../../../../../src/cli/shared/ensemble';
 import { OPEN_ACL, PERMISSIONS } from '../../../../../src/domain/znodes/acl';
-import {
-  ROLLOUT_LOCK,
-  ROLLOUT_STEP,
-  ROOT,
-  SYSTEM,
-  type ZPath,
-} from '../../../../../src/domain/znodes/path';
-import {
-  restartTarget,
-  type RolloutOptions,
-} from '../../../../../src/services/operations/rollout/options';
+import { ROLLOUT_LOCK, ROOT, SYSTEM, type ZPath } from '../../../../../src/domain/znodes/path';
+import type { RolloutOptions } from '../../../../../src/services/operations/rollout/options';
 import { previewRollout } from '../../../../../src/services/operations/rollout/preview';
 import { runRollout } from '../../../../../src/services/operations/rollout/rollout';
 import { scanAcls } from '../../../../../src/services/znodes/changes/plans/aclTree';
@@ -24,9 +11,9 @@ import { identifyEnsemble } from '../../../../../src/services/znodes/identity/re
 import { RateLimiter } from '../../../../../src/zk/api/rateLimiter';
 import { createNodeClient } from '../../../../../src/zk/engine/nodeClient';
 import { startTestSandbox } from '../../../../integration/sandbox/sandboxSupport';
+import { longIt } from '../../../../tools/longIt';
 
 const EMPTY = new Uint8Array();
-const ENDED_PROCESS = spawnSync(process.execPath, ['--version']).pid;
 const LOST = 'This rollout lost its lock, so another one may be acting on the ensemble.';
 
 /** Starts a sandbox that server 3 leads. The rollouts know only server 1, and have a chroot. */
@@ -47,19 +34,14 @@ async function setUp({ onTestFinished }: TestContext) {
   await admin.create('/app' as ZPath, EMPTY);
   const connectString = `${ensemble.servers[0].address}/app`;
   const sampler = createSampler({ connectString }, await connect(connectString));
-  const recordFolder = await mkdtemp(join(tmpdir(), 'rollouts-'));
-  cleanUps.push(
-    () => rm(recordFolder, { recursive: true }),
-    () => sampler.dispose(),
-  );
-  const options = { sampler, target: restartTarget(), recordFolder, stableMs: 0 };
+  cleanUps.push(() => sampler.dispose());
+  const options = { sampler, stableMs: 0 };
   const acted: number[] = [];
   /** @param whileDown runs between stopping and starting each server */
   const run = (whileDown?: (id: number) => unknown, more: Partial<RolloutOptions> = {}) =>
     runRollout(
       { ...options, ...more },
       {
-        mayActLate: true,
         async act({ step: { id } }) {
           acted.push(id);
           await ensemble.stopServer(id);
@@ -108,7 +90,7 @@ describe.concurrent('the lock of a rollout', { timeout: 60_000 }, () => {
     t.expect((await client.getChildren(ROOT)).names.sort()).toEqual(['app', 'zookeeper']);
   });
 
-  it('outlives its timeout while the only named server is down', async (t) => {
+  longIt('outlives its timeout while the only named server is down', async (t) => {
     const { ensemble, run, owner } = await setUp(t);
     const { ending } = await run(async (id) => {
       if (id !== 1) return;
@@ -173,76 +155,38 @@ describe.concurrent('the lock of a rollout', { timeout: 60_000 }, () => {
       t.expect([ending, acted]).toEqual(['refused', []]);
       t.expect(explanation[0]).toContain(`The lock ${ROLLOUT_LOCK} can’t be held`);
       const risks: string[] = [];
-      const askUnlocked = (risk: string) => Promise.resolve(risks.push(risk) > 0);
-      t.expect((await run(undefined, { askUnlocked })).ending).toBe('done');
+      const askConsent = (_: string, risk: string) => Promise.resolve(risks.push(risk) > 0);
+      t.expect((await run(undefined, { askConsent })).ending).toBe('done');
       t.expect(risks).toEqual([explanation[0]]);
     },
   );
 
-  it.for(['times out', 'is canceled', 'fails'] as const)(
-    'holds up the next rollout if a command %s before its server stops',
-    async (how, t) => {
-      const { ensemble, options, run, acted } = await setUp(t);
-      const cancel = new AbortController();
-      const command = spawn(process.execPath, ['--eval', 'process.stdin.resume()']);
-      t.onTestFinished(() => void command.kill());
-      const { explanation } = await runRollout(
-        { ...options, stepTimeoutMs: 500, signal: cancel.signal },
-        {
-          mayActLate: true,
-          act({ onSpawn }) {
-            onSpawn?.(how === 'fails' ? ENDED_PROCESS : (command.pid ?? 0));
-            if (how === 'is canceled') cancel.abort();
-            return how === 'fails' ? Promise.reject(new Error('no')) : new Promise(() => {});
-          },
-        },
-      );
-      t.expect(explanation.join(' ')).toContain('The command may still stop server 1.');
-      const elsewhere = { recordFolder: join(options.recordFolder, 'elsewhere') };
-      const gate = await previewRollout({ ...options, ...elsewhere });
-      const refusal = await run(undefined, elsewhere);
-      t.expect([gate.verdict, refusal.ending, acted]).toEqual(['consent', 'refused', []]);
-      for (const other of [gate, refusal])
-        t.expect(other.explanation[0]).toMatch(/^A command that .+@.+ may still stop server 1\./);
-      t.expect(ensemble.db.tree.get(ROLLOUT_STEP)).toBeDefined();
-      // A rerun can wait for a command that still runs, but not for what an ended one left behind.
-      command.kill();
-      await once(command, 'exit');
-      t.expect((await previewRollout(options)).verdict).toBe(how === 'fails' ? 'consent' : 'safe');
-      let questions = 0;
-      const { ending } = await run(undefined, {
-        askUnlocked: () => Promise.resolve(++questions > 0),
-      });
-      t.expect([ending, acted, questions]).toEqual(['done', [1, 2, 3], Number(how === 'fails')]);
-      t.expect((await previewRollout({ ...options, ...elsewhere })).verdict).toBe('safe');
-    },
-  );
-
-  it('leaves no step behind if its server was seen to stop', async (t) => {
-    const { ensemble, options } = await setUp(t);
-    const { ending } = await runRollout(
-      { ...options, stepTimeoutMs: 2_000 },
-      {
-        mayActLate: true,
-        act({ step, onSpawn }) {
-          onSpawn?.(ENDED_PROCESS);
-          return ensemble.stopServer(step.id);
-        },
+  it('is held until the step has ended, after a request to stop', async (t) => {
+    const { run, owner } = await setUp(t);
+    const stop = new AbortController();
+    let samples = 0;
+    const outcome = await run(
+      async () => {
+        stop.abort();
+        const before = samples;
+        await t.expect.poll(() => samples).toBeGreaterThan(before + 2);
+        t.expect(owner()).toBeDefined();
       },
+      { stopSignal: stop.signal, onProgress: () => samples++ },
     );
-    t.expect([ending, ensemble.db.tree.get(ROLLOUT_STEP)]).toEqual(['stopped', undefined]);
+    t.expect(outcome).toMatchObject({ ending: 'canceled', restarted: [1], rest: [2, 3] });
+    t.expect(owner()).toBeUndefined();
   });
 
-  it('waits out the session of a killed predecessor, and continues its record', async (t) => {
-    const { options, run, acted, holdAs } = await setUp(t);
-    await run((id) => id === 2 && Promise.reject(new Error('no')));
-    const [name = ''] = await readdir(options.recordFolder);
-    const killed = await holdAs(JSON.stringify({ id: name.replace('.json', '') }));
-    const rerun = run();
-    await t.expect.poll(() => readdir(options.recordFolder), { timeout: 20_000 }).toHaveLength(2);
-    // A preview takes longer than the rerun needs to reach the lock.
-    t.expect([(await previewRollout(options)).verdict, acted]).toEqual(['unsafe', [1, 2]]);
-    await killed.close();
-    t.expect([(await rerun).ending, acted]).toEqual(['done', [1, 2, 3]]);
+  it('lets only one of two rollouts act that start together', async (t) => {
+    const { run, acted } = await setUp(t);
+    const runs: Promise<{ ending: string }>[] = [];
+    // The winner's first step lasts until the other has ended.
+    runs.push(...[0, 1].map(() => run(() => Promise.race(runs))));
+    const endings = (await Promise.all(runs)).map(({ ending }) => ending);
+    t.expect([endings.sort(), acted]).toEqual([
+      ['done', 'refused'],
+      [1, 2, 3],
+    ]);
   });
 });

@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { startSshServers } from '../../tools/ssh.mjs';
 import { classArchive } from '../../tools/zookeeper/classArchive.mjs';
-import { configText, ensembleLines, SUPERUSER } from '../../tools/zookeeper/config.mjs';
-import { fourLetterWord } from '../../tools/zookeeper/fourLetterWord.mjs';
+import { ensembleLines, SUPERUSER } from '../../tools/zookeeper/config.mjs';
 import { ensureZooKeeper } from '../../tools/zookeeper/install.mjs';
 import { planServers, prepareServer } from '../../tools/zookeeper/prepare.mjs';
 import { type RunRequest, startRunCommand } from '../rolloutSupport';
@@ -13,8 +12,10 @@ import { type RunRequest, startRunCommand } from '../rolloutSupport';
 const TICK_MS = 2_000;
 const SCRIPT = join(process.cwd(), 'media/docs/operations/rollout-step.sh');
 
-/** An operator's tuning, which no plan would choose. */
+/** An operator's tuning. */
 const TUNING = {
+  // ZooKeeper's default, apart from the word that the test tools need.
+  '4lw.commands.whitelist': 'srvr,ruok',
   'autopurge.purgeInterval': 0,
   'autopurge.snapRetainCount': 100,
   snapCount: 500_000,
@@ -29,7 +30,7 @@ const TUNING = {
  * with the test.
  */
 export async function startSite({ reconfig = false } = {}) {
-  const root = await mkdtemp(join(tmpdir(), 'zkw-apply-'));
+  const root = await mkdtemp(join(tmpdir(), 'zkw-members-'));
   const [install, plans] = await Promise.all([ensureZooKeeper(), planServers(5)]);
   const archive = await classArchive(install);
   const homeOf = (id: number) => plans[id - 1]?.directory ?? '';
@@ -41,7 +42,9 @@ export async function startSite({ reconfig = false } = {}) {
       return prepareServer(install, plan, tuned, { jvmFlags: [archive] });
     }),
   );
-  const server = (id: number) => servers[id - 1] ?? expect.unreachable();
+  /** The servers whose IDs have passed to a spare host, and the number of that host. */
+  const moved = new Map<number, number>();
+  const server = (id: number) => servers[(moved.get(id) ?? id) - 1] ?? expect.unreachable();
   const hooks: { before?: (request: RunRequest) => unknown } = {};
   const command = await startRunCommand(async (request) => {
     const { action, id } = request;
@@ -68,26 +71,18 @@ export async function startSite({ reconfig = false } = {}) {
     }
   }
 
-  const members = join(root, 'members');
-  /** Writes the wanted lines of these voters and observers. */
-  async function list(voters: readonly number[], observers: readonly number[] = []) {
-    const all = ensembleLines(plans[0] ?? expect.unreachable(), plans, TICK_MS, false);
-    const lineOf = (id: number, role: string) =>
-      configText({ [`server.${id}`]: `${all[`server.${id}`]}`.replace(';', `${role};`) });
-    const lines = [
-      ...voters.map((id) => lineOf(id, '')),
-      ...observers.map((id) => lineOf(id, ':observer')),
-    ];
-    await writeFile(members, lines.join(''));
-  }
-  await list([1, 2, 3]);
+  const all = ensembleLines(plans[0] ?? expect.unreachable(), plans, TICK_MS, false);
+  const lineOf = (id: number, host = id) => `server.${id}=${all[`server.${host}`]}`;
   const run = `env 'ZK_CONFIG=${root}/server.{id}/zoo.cfg' '${SCRIPT}' {action} {host} {id} {servers}`;
-  const plan = join(root, 'zk.zkplan.json');
   const connectString = servers.map((one) => one.connectString).join();
+  const preview = (...flags: string[]) => [
+    'members',
+    connectString.split(',').slice(0, 3).join(),
+    ...flags,
+  ];
   return {
-    members,
     hooks,
-    list,
+    lineOf,
     server,
     connectString,
     requests: command.requests,
@@ -97,13 +92,16 @@ export async function startSite({ reconfig = false } = {}) {
       ZK_SUDO: '',
       ZK_SERVICE: command.run.replace('{action} {id}', '"$verb" "$id"'),
     },
-    /** Saves a plan, and returns the arguments that preview it and those that apply it. */
-    async plan(ensemble: object) {
-      await writeFile(plan, JSON.stringify({ version: 2, ensemble }));
-      const first = connectString.split(',').slice(0, 3).join();
-      const preview = ['apply', plan, first, '--members', members];
-      const acting = ['--apply', '--run', run, '--step-timeout', '60s', '--stable-for', '1s'];
-      return { preview, apply: [...preview, ...acting] };
+    /** These return the arguments of zkw. */
+    preview,
+    apply: (...flags: string[]) =>
+      preview(...flags, '--apply', '--run', run, '--step-timeout', '60s', '--stable-for', '1s'),
+    add: (...ids: number[]) => ids.flatMap((id) => ['--add', lineOf(id)]),
+    /** Leads the commands for a server to a spare host. */
+    async move(id: number, host: number) {
+      moved.set(id, host);
+      await rm(join(root, `server.${id}`));
+      await symlink(homeOf(host), join(root, `server.${id}`));
     },
     async leader(): Promise<number> {
       const find = async () =>
@@ -111,15 +109,20 @@ export async function startSite({ reconfig = false } = {}) {
       await expect.poll(find, { timeout: 30_000 }).toBeGreaterThan(0);
       return find();
     },
-    /** Returns each running server's own list, such as `1 2 3 4o`, by ID. */
+    /** Returns the list in each running server's files, such as `1 2 3 4o`, by ID. */
     async lists() {
       const running = servers.filter(({ isRunning }) => isRunning);
-      const lists = running.map(async ({ id, host, port }) => {
-        const conf = await fourLetterWord(host, port, 'conf', 5_000);
-        const members = [...conf.matchAll(/^server\.(\d)=.*:(o|participant)/gm)];
+      const lists = running.map(async ({ id }) => {
+        const main = await readInstalled(id, 'zoo.cfg');
+        const dynamic = /^dynamicConfigFile=(.*)/m.exec(main)?.[1];
+        const text = dynamic === undefined ? main : await readFile(dynamic, 'utf8');
+        const members = [...text.matchAll(/^server\.(\d)=(.*observer)?/gm)];
         return [
           id,
-          members.map(([, member, role]) => member + (role === 'o' ? role : '')).join(' '),
+          members
+            .map(([, member, role]) => member + (role ? 'o' : ''))
+            .sort()
+            .join(' '),
         ];
       });
       return Object.fromEntries(await Promise.all(lists)) as Record<number, string>;

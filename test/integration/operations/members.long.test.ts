@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { cp, mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Random } from '../../../src/base/random';
@@ -10,7 +10,7 @@ import { seedFrom } from '../../tools/long';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import { startWorkload } from '../rolloutSupport';
 import { program, zkw } from '../zkwProcess';
-import { startSite } from './applySupport';
+import { startSite } from './membersSupport';
 
 type Site = Awaited<ReturnType<typeof startSite>>;
 
@@ -34,46 +34,25 @@ async function run({ env }: Site, args: readonly string[], code = 0): Promise<st
   return outcome.stdout + outcome.stderr;
 }
 
-/** Applies a list, and checks that exactly its servers run, and that a second run does nothing. */
-async function resize(
-  site: Site,
-  voters: number[],
-  observers: number[] = [],
-  flags: string[] = [],
-): Promise<void> {
-  await site.list(voters, observers);
-  const { apply } = await site.plan({ voters: voters.length, observers: observers.length });
-  await run(site, [...apply, '--clients-moved', ...flags]);
-  const list = [...voters, ...observers.map((id) => `${id}o`)].join(' ');
-  const ids = [...voters, ...observers];
-  expect(await site.lists()).toEqual(Object.fromEntries(ids.map((id) => [id, list])));
-  const { length } = site.requests;
-  expect(await run(site, apply)).toContain('The members match the plan.');
-  expect(site.requests).toHaveLength(length);
+/** Makes a change, and checks that exactly the servers of `list`, such as `1 2 3 4o`, run with it. */
+async function resize(site: Site, flags: string[], list: string): Promise<void> {
+  await run(site, site.apply(...flags, '--clients-moved'));
+  expect(await site.lists()).toEqual(
+    Object.fromEntries(list.split(' ').map((id) => [parseInt(id), list])),
+  );
 }
 
-describe('zkw apply', { timeout: 600_000 }, () => {
-  it('lists the settings that differ without changing them, and checks the plan and hosts', async () => {
+describe('zkw members', { timeout: 600_000 }, () => {
+  it('refuses another name for a member, and a host with old data', async () => {
     const site = await startSite();
-    const same = await site.plan({ voters: 3 });
-    expect(await run(site, same.apply)).toMatch(
-      /The members match the plan\.[^]*zkw restart[^]*heap: 2\d\d → \d+ MiB \(servers: 1, 2, 3\)/,
+    expect(await run(site, site.preview('--add', 'localhost'), 1)).toContain(
+      'another name for a member',
     );
-
-    const { preview, apply } = await site.plan({
-      voters: 5,
-      memoryBytes: 2 ** 30,
-      heapBytes: 2 ** 30,
-    });
-    expect(await run(site, preview, 1)).toContain('lines must match the plan. Voters: 5.');
-    const alias = [...preview.slice(0, 3), '--hosts', 'localhost,127.0.0.2'];
-    expect(await run(site, alias, 1)).toContain('localhost is another name for server 1');
-    await site.list([1, 2, 3, 4, 5]);
-    expect(await run(site, preview)).toMatch(/The plan misses a goal[^]*--run .*\{servers\}/);
-    expect(await run(site, apply, 2)).toContain('--allow-missed-goals');
-
+    expect(await run(site, site.preview(...site.add(4, 5)))).toMatch(
+      /needs empty data folders[^]*--run .*\{servers\}/,
+    );
     await mkdir(join(site.server(4).dataDir, 'version-2'));
-    const failure = await run(site, [...apply, '--allow-missed-goals'], 1);
+    const failure = await run(site, site.apply(...site.add(4, 5)), 1);
     expect(failure).toContain('holds old data');
     expect(failure).not.toContain('Read the log');
     expect(site.requests).toEqual([]);
@@ -81,9 +60,7 @@ describe('zkw apply', { timeout: 600_000 }, () => {
 
   it('starts no server whose line reconfig would reject for lack of a client port', async () => {
     const site = await startSite({ reconfig: true });
-    await site.list([1, 2, 3, 4, 5]);
-    await writeFile(site.members, (await readFile(site.members, 'utf8')).replace(/;.*/g, ''));
-    const { apply } = await site.plan({ voters: 5 });
+    const apply = site.apply('--add', site.lineOf(4).replace(/;.*/, ''));
     expect(await run(site, apply, 1)).toContain('reconfig needs the client address');
     expect(site.requests).toEqual([]);
   });
@@ -102,37 +79,78 @@ describe('zkw apply', { timeout: 600_000 }, () => {
         );
       const before = await readSettings();
       expect(before[0]).toContain('autopurge.purgeInterval=0');
-      await resize(site, [1, 2, 3, 4, 5]);
+      await resize(site, site.add(4, 5), '1 2 3 4 5');
       const leader = await site.leader();
-      const survivors = [1, 2, 3, 4, 5].filter((id) => id !== leader).slice(0, 3);
-      await site.list(survivors);
-      const { apply } = await site.plan({ voters: 3 });
-      expect(await run(site, apply, 2)).toContain('--clients-moved');
-      await resize(site, survivors);
+      expect(await run(site, site.apply(...site.add(4, 5)))).toContain('Steps taken: 0');
+      const others = [1, 2, 3, 4, 5].filter((id) => id !== leader);
+      const remove = ['--remove', `${leader},${others.pop()}`];
+      expect(await run(site, site.apply(...remove), 2)).toContain('--clients-moved');
+      await resize(site, remove, others.join(' '));
       expect(await readSettings()).toEqual(before);
       await finish();
     });
 
-    it('adds and removes an observer', async () => {
+    it('adds an observer, keeps it while it is dead, and removes it', async () => {
       const { site, finish } = await startBusySite({ reconfig });
-      await resize(site, [1, 2, 3], [4]);
-      await resize(site, [1, 2, 3]);
+      await resize(site, ['--add', site.lineOf(4).replace(';', ':observer;')], '1 2 3 4o');
+      await site.server(4).kill();
+      expect(await run(site, site.apply(...site.add(5)))).toMatch(
+        /Done.*\nServer 4 doesn’t respond/,
+      );
+      expect(Object.values(await site.lists())).toEqual(Array(4).fill('1 2 3 4o 5'));
+      await resize(site, ['--remove', '4'], '1 2 3 5');
       await finish();
     });
 
-    const seed = seedFrom('ZKW_APPLY_SEED');
+    // Only the server with the higher ID keeps an election connection, so both ends matter.
+    it.each([
+      [1, undefined],
+      [3, '3.9'],
+    ])(
+      'replaces the dead server %i with at most one election (version %s)',
+      async (id, version) => {
+        vi.stubEnv('ZKW_ZOOKEEPER', version);
+        onTestFinished(() => void vi.unstubAllEnvs());
+        const site = await startSite({ reconfig });
+        const replace = ['--replace', site.lineOf(id, 4)];
+        expect(await run(site, site.preview(...replace), 1)).toContain('still responds');
+        await site.server(id).kill();
+        await site.move(id, 4);
+        await site.leader();
+        const workload = await startWorkload(site.connectString);
+        onTestFinished(() => workload.stop());
+        expect(await run(site, site.apply(...replace), 2)).toContain(`--gone ${id}`);
+        const apply = site.apply(...replace, '--gone', `${id}`);
+        // The last command fails, so a second run has to find the progress.
+        site.hooks.before = () =>
+          site.requests.length === (reconfig ? 1 : 3) && Promise.reject(new Error('no route'));
+        expect(await run(site, apply, 1)).toContain('no route');
+        expect(await run(site, apply)).toContain('Steps taken: 1.');
+        const { leaderChanges } = await workload.verify();
+        expect([site.requests[0], leaderChanges]).toEqual([
+          { action: 'start', id },
+          reconfig ? 0 : 1,
+        ]);
+        expect(await run(site, apply)).toContain('Steps taken: 0');
+      },
+    );
+
+    const seed = seedFrom('ZKW_MEMBERS_SEED');
     it(`finishes a resize although zkw is killed at random (seed ${seed})`, async () => {
       const { site, finish } = await startBusySite({ reconfig });
       const random = new Random(seed);
       // A run that starts during an election can't see that the members are local.
       const confirm = ['--confirm', site.server(1).connectString];
-      for (const voters of [
-        [1, 2, 3, 4, 5],
-        [1, 2, 3],
-      ]) {
-        await site.list(voters);
-        const { apply } = await site.plan({ voters: voters.length });
-        for (let kills = 0; kills < 3; kills++) {
+      const client = createNodeClient({ connectString: site.connectString });
+      onTestFinished(() => client.close());
+      await client.connect();
+      for (const [flags, list] of [
+        [site.add(4, 5), '1 2 3 4 5'],
+        [['--remove', '4,5'], '1 2 3'],
+      ] as const) {
+        const apply = site.apply(...flags);
+        let code: number | null = null;
+        for (let kills = 0; kills < 3 && code === null; kills++) {
           const env = { ...process.env, ...site.env };
           const child = spawn(
             process.execPath,
@@ -145,10 +163,12 @@ describe('zkw apply', { timeout: 600_000 }, () => {
           child.stderr.once('data', () => {
             setTimeout(() => child.kill('SIGKILL'), random.below(4_000));
           });
-          const [code] = (await once(child, 'close')) as [number | null];
+          [code] = (await once(child, 'close')) as [number | null];
           expect(code ?? 0, output).toBe(0);
+          // By the time that the lock has expired, the killed run's command has ended too.
+          await expect.poll(() => client.exists(ROLLOUT_LOCK), { timeout: 90_000 }).toBeUndefined();
         }
-        await resize(site, voters, [], confirm);
+        if (code === null) await resize(site, [...flags, ...confirm], list);
       }
       await finish();
     });
@@ -165,17 +185,15 @@ describe('zkw apply', { timeout: 600_000 }, () => {
     };
     const owners = new Set<bigint | undefined>();
     site.hooks.before = async () => owners.add(await readOwner());
-    await site.list([2, 3, 4]);
-    const { apply } = await site.plan({ voters: 3 });
-    await run(site, [...apply.with(2, site.server(2).connectString), '--clients-moved']);
+    const apply = site.apply(...site.add(4), '--remove', '1');
+    await run(site, [...apply.with(1, site.server(2).connectString), '--clients-moved']);
     expect([[...owners], await readOwner()]).toEqual([[expect.any(BigInt)], undefined]);
     expect(site.server(1).isRunning).toBe(false);
   });
 
   it('refuses reconfig without the rights, before it starts a server', async () => {
     const site = await startSite({ reconfig: true });
-    await site.list([1, 2, 3, 4, 5]);
-    const { apply } = await site.plan({ voters: 5 });
+    const apply = site.apply(...site.add(4, 5));
     const stranger = { ...site, env: { ...site.env, ZKW_AUTH: 'ann:secret' } };
     expect(await run(stranger, apply, 1)).toContain('Connect as the superuser');
     expect(site.requests).toEqual([]);
@@ -184,30 +202,26 @@ describe('zkw apply', { timeout: 600_000 }, () => {
   it('leaves a stranger at a new member’s address alone', async () => {
     const site = await startSite();
     // It belongs to an ensemble of servers 4 and 5.
-    await site.list([4, 5]);
     const { dataDir } = site.server(4);
     const settings = (await site.readInstalled(4, 'zoo.cfg')).replace(/^server\..*\n/gm, '');
     await writeFile(
       join(dirname(dataDir), 'zoo.cfg'),
-      settings + (await readFile(site.members, 'utf8')),
+      settings + [4, 5].map((id) => site.lineOf(id)).join('\n'),
     );
     await writeFile(join(dataDir, 'myid'), '4');
     await site.server(4).start('listening');
-    await site.list([1, 2, 3, 4, 5]);
-    const { apply } = await site.plan({ voters: 5 });
+    const apply = site.apply(...site.add(4, 5));
     const output = await run(site, apply, 1);
     expect(output).toContain('To make it server 4, first stop it');
-    expect(output).toContain('It needs empty data folders');
     expect(site.requests).toEqual([]);
   });
 
   /** Returns the arguments for 3 → 5, and arranges for the leader to die during 3 → 4. */
   async function growAndFail(site: Site) {
     const leader = await site.leader();
-    await site.list([1, 2, 3, 4, 5]);
     // With server 4 and one follower on the new list, neither list has a quorum without the leader.
     site.hooks.before = () => site.requests.length === 2 && site.server(leader).kill();
-    return { leader, ...(await site.plan({ voters: 5 })) };
+    return { leader, apply: site.apply(...site.add(4, 5)) };
   }
 
   it('restores the quorum when the leader dies during 3 → 4', async () => {
@@ -216,7 +230,7 @@ describe('zkw apply', { timeout: 600_000 }, () => {
     expect(await run(site, apply, 1)).toContain('has been restored');
     expect(await site.leader()).not.toBe(leader);
     expect(site.server(leader).isRunning).toBe(false);
-    await resize(site, [1, 2, 3, 4, 5]);
+    await resize(site, site.add(4, 5), '1 2 3 4 5');
     await finish();
   });
 
@@ -235,12 +249,8 @@ describe('zkw apply', { timeout: 600_000 }, () => {
     expect(failure).toMatch(new RegExp(`No route to host[^]*--gone ${leader}`));
     const { length } = site.requests;
     const gone = [...apply, '--gone', `${leader}`];
-    expect(await run(site, gone, 2)).toContain('add --clients-moved --allow-outage');
-    gone.push('--clients-moved');
     expect(await run(site, gone, 1)).toContain('--allow-outage');
-    expect(await run(site, [...gone, '--allow-outage'])).toMatch(
-      /Done\..*\n.*4 of the plan’s 5 voters/,
-    );
+    await run(site, [...gone, '--allow-outage']);
     const rest = [1, 2, 3, 4, 5].filter((id) => id !== leader);
     expect(await site.lists()).toEqual(Object.fromEntries(rest.map((id) => [id, rest.join(' ')])));
     expect(site.requests.slice(length).map(({ id }) => id)).not.toContain(leader);
@@ -276,8 +286,7 @@ describe('zkw apply', { timeout: 600_000 }, () => {
     site.hooks.before = ({ action }) =>
       action === 'start' &&
       cp(data, join(site.server(4).dataDir, 'version-2'), { recursive: true });
-    await site.list([1, 2, 3, 4, 5]);
-    const output = await run(site, (await site.plan({ voters: 5 })).apply, 1);
+    const output = await run(site, site.apply(...site.add(4, 5)), 1);
     expect(output).toContain('Server 4 has now been stopped.');
     expect(output).not.toMatch(/server 4: in sync/i);
     expect(await site.lists()).toEqual({ 1: '1 2 3', 2: '1 2 3', 3: '1 2 3' });

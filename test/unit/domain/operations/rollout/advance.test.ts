@@ -1,0 +1,210 @@
+import { describe, expect, it } from 'vitest';
+import {
+  advance,
+  firstPhase,
+  type RolloutRules,
+  type RolloutSample,
+} from '../../../../../src/domain/operations/rollout/advance';
+import type { RolloutStep } from '../../../../../src/domain/rollout/state';
+import { parseState, toMembership } from '../../rollout/ensembleSupport';
+import { modelOf, server, silent } from './servers';
+
+const list = toMembership('vvv');
+const restart = (id: number): RolloutStep => ({ action: 'restart', id, label: `${id}`, list });
+const next = (step: RolloutStep) => ({ decision: { kind: 'step', step } as const });
+const WELL: RolloutSample = {
+  state: parseState('synced vvv, synced vvv, leading vvv'),
+  model: modelOf(server(1), server(2), server(3)),
+  goal: { membership: list, method: 'restarts' },
+  isFresh: true,
+  ...next(restart(1)),
+};
+const pending = { step: restart(1), at: 0, sessionId: 1n, epoch: 1 };
+const RUNNING = { pending, isCommandRunning: true };
+const SECOND_DOWN = { state: parseState('synced vvv, down vvv, leading vvv') };
+const UNSAFE = { decision: { kind: 'unsafe', reasons: ['No.'] } } as const;
+const SYNCING = { decision: { ...UNSAFE.decision, isWaiting: true } };
+const STOP = { request: 'stop' } as const;
+const NO_QUORUM = {
+  state: parseState('outside vvv, outside vvv, down vvv'),
+  model: modelOf(silent(1), silent(2), silent(3)),
+  ...next({ ...restart(2), consent: 'recovery' }),
+};
+
+/** Starts a machine whose clock moves by one second per sample. */
+function start(rules: Partial<RolloutRules> = {}) {
+  let now = 0;
+  let phase = firstPhase(
+    { isResize: false, isManual: false, stepTimeoutMs: 300_000, stableMs: 60_000, ...rules },
+    now,
+  );
+  const feed = (...changes: Partial<RolloutSample>[]): string => {
+    const [after, effect] = advance(
+      phase,
+      Object.assign({}, WELL, ...changes) as RolloutSample,
+      (now += 1_000),
+    );
+    phase = after;
+    if ('step' in effect) return `${effect.kind} ${effect.step.action} ${effect.step.id}`;
+    return effect.kind === 'end' ? [effect.ending, ...effect.reasons].join(' ') : effect.kind;
+  };
+  /** Repeats a sample for up to an hour. Returns the seconds until something happens, and what. */
+  const hold = (...changes: Partial<RolloutSample>[]): [number, string] => {
+    for (let seconds = 1; seconds < 3_600; seconds++) {
+      const effect = feed(...changes);
+      if (effect !== 'poll' && effect !== 'refresh') return [seconds, effect];
+    }
+    return [Infinity, ''];
+  };
+  return { feed, hold };
+}
+
+/** Starts a machine that has just begun to restart server 1. */
+function acting(rules?: Partial<RolloutRules>) {
+  const machine = start(rules);
+  expect([machine.feed(), machine.feed()]).toEqual(['authorize restart 1', 'act restart 1']);
+  return machine;
+}
+
+describe('before a step, a rollout', () => {
+  it('needs a fresh sample', () => {
+    expect(start().feed({ isFresh: false })).toBe('refresh');
+  });
+
+  it('believes a refusal only once it has lasted', () => {
+    expect(start().hold(SYNCING)).toEqual([4, 'failed No.']);
+  });
+
+  it.each<[string, Partial<RolloutSample>, string]>([
+    ['another step is due', next(restart(2)), 'poll'],
+    ['the lock is unconfirmed', { isFresh: false }, 'poll'],
+    ['the lock is lost', { lockLoss: 'Lost.' }, 'poll'],
+    ['the user stops', STOP, 'poll'],
+    ['the user declines', { error: 'Declined.' }, 'failed Declined.'],
+  ])('does not act if %s after the questions', (_, change, effect) => {
+    const { feed } = start();
+    expect([feed(), feed(change)]).toEqual(['authorize restart 1', effect]);
+  });
+});
+
+describe('during a step, a rollout', () => {
+  it('stops only once the command has ended and the server has synced', () => {
+    const { feed } = acting();
+    const samples = [
+      RUNNING,
+      { pending },
+      { isCommandRunning: true },
+      SYNCING,
+      SYNCING,
+      next(restart(2)),
+    ];
+    expect(samples.map((sample) => feed(sample, STOP))).toEqual([
+      'poll',
+      'poll',
+      'poll',
+      'refresh',
+      'poll',
+      'canceled',
+    ]);
+  });
+
+  it('ends at once if the command fails', () => {
+    expect(acting().feed({ pending, error: 'Typo.' })).toBe('failed Typo.');
+  });
+
+  it('lets the command finish when another server fails', () => {
+    const { feed } = acting();
+    expect([feed(RUNNING, SECOND_DOWN), feed(SECOND_DOWN)]).toEqual([
+      'poll',
+      'failed Server 2 went down unexpectedly.',
+    ]);
+  });
+
+  it.each<[Partial<RolloutSample>, number, string]>([
+    [RUNNING, 301, 'Server 1 did not finish its step within 300 s.'],
+    [
+      { pending: { ...pending, isCarriedOut: true } },
+      301,
+      'The command succeeded, but server 1 did not restart within 300 s.',
+    ],
+    [SYNCING, 310, 'No.'],
+    [UNSAFE, 12, 'No.'],
+  ])('gives up in time (%#)', (sample, seconds, reason) => {
+    expect(acting().hold(sample)).toEqual([seconds, `failed ${reason}`]);
+  });
+
+  it('waits for a person without limit, until the step is unsafe or they stop', () => {
+    const guided = () => acting({ isManual: true });
+    expect(guided().hold({ pending })[0]).toBe(Infinity);
+    expect(guided().hold({ pending: { ...pending, wasDown: true } }, STOP)[0]).toBe(301);
+    expect(guided().hold({ pending }, UNSAFE)).toEqual([
+      11,
+      expect.stringContaining('Don’t take it.'),
+    ]);
+    expect(guided().feed({ pending }, SECOND_DOWN)).toMatch(/Server 2 went down.*Don’t take it/);
+    expect(guided().feed({ pending }, STOP)).toBe('canceled');
+  });
+});
+
+describe('after a step, a rollout', () => {
+  it('watches the first server, and at the end all of them', () => {
+    const { feed, hold } = acting();
+    expect(hold(next(restart(2)))).toEqual([63, 'authorize restart 2']);
+    feed(next(restart(2)));
+    expect(hold(next(restart(3)))).toEqual([2, 'authorize restart 3']);
+    feed(next(restart(3)));
+    expect(hold({ decision: { kind: 'done' } })).toEqual([63, 'done']);
+  });
+
+  it.each<[Partial<RolloutSample>, string]>([
+    [SECOND_DOWN, 'failed Server 2 went down unexpectedly.'],
+    [{ lockLoss: 'Lost.' }, 'failed Lost.'],
+    [STOP, 'canceled'],
+    [{ request: 'skipWatch' }, 'refresh'],
+  ])('ends a watch early (%#)', (sample, effect) => {
+    const { feed } = acting();
+    expect([feed(), feed(), feed(sample)]).toEqual(['refresh', 'poll', effect]);
+  });
+
+  it('does not repeat a step that had no effect', () => {
+    const { feed, hold } = acting();
+    hold();
+    expect(feed()).toBe('failed Server 1 did not end up with the planned members.');
+  });
+});
+
+describe('without a quorum', () => {
+  const LOSS = 'failed Server 3 went down unexpectedly.';
+
+  it('a restart touches nothing', () => {
+    expect(acting().feed(NO_QUORUM)).toBe(LOSS);
+    expect(start().hold(NO_QUORUM)[1]).toBe('failed The ensemble lost its quorum.');
+  });
+
+  it('a resize can begin with a recovery', () => {
+    expect(start({ isResize: true }).hold(NO_QUORUM)).toEqual([4, 'authorize restart 2']);
+  });
+
+  it.each([
+    [{}, `${LOSS} The quorum has been restored.`],
+    [NO_QUORUM, LOSS],
+  ])('a resize tries each recovery once, even if asked to stop, and ends (%#)', (after, ending) => {
+    const { feed, hold } = acting({ isResize: true });
+    expect(hold(NO_QUORUM, STOP)).toEqual([4, 'authorize restart 2']);
+    expect(feed(NO_QUORUM, STOP)).toBe('act restart 2');
+    expect(hold(after)[1]).toBe(ending);
+  });
+
+  it('a resize repairs nothing while a command may still act', () => {
+    expect(acting({ isResize: true }).hold(NO_QUORUM, RUNNING)[1]).toMatch(
+      /^failed Server 1 did not finish/,
+    );
+  });
+});
+
+it('stops a server that it has started, and that has other data', () => {
+  const { feed, hold } = acting({ isResize: true });
+  const stray = { state: parseState('diverged vvv, synced -vv, leading -vv'), ...UNSAFE };
+  expect([hold(stray)[1], feed(stray)]).toEqual(['authorize stop 1', 'act stop 1']);
+  expect(hold()[1]).toMatch(/^failed No\. Server 1 has now been stopped/);
+});
