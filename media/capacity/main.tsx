@@ -23,7 +23,6 @@ import { Sections } from './sections';
 /** While an input is being changed, the answer follows at once and the rest after this delay. */
 const DETAILS_DELAY_MS = 300;
 const ACTIONS: readonly (readonly [ReportAction, string])[] = [
-  ['apply', l10n.t('Apply Plan…')],
   ['startLocal', l10n.t('Start Local Ensemble…')],
   ['loadTest', l10n.t('Load Test…')],
   ['check', l10n.t('Check Ensemble')],
@@ -82,6 +81,14 @@ function show(): void {
       {/* Below the inputs, so that these don't move while one of them is dragged. */}
       {outcome.kind === 'plan' && outcome.missed.length > 0 && (
         <Failures offers={offers} failures={outcome.missed} tone="warning" goTo={goTo} />
+      )}
+      {snapshot.sizeDifference && (
+        <p>
+          {snapshot.sizeDifference}{' '}
+          <Button class="link" onClick={() => runAction('changeMembers')}>
+            {l10n.t('Change Members…')}
+          </Button>
+        </p>
       )}
       {plan && <MachineTiles tiles={plan.tiles} goTo={goTo} />}
       {plan && curve && <LatencyChart curve={curve} />}

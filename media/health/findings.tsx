@@ -82,9 +82,9 @@ function Row({ group, hasLead }: { readonly group: Group; readonly hasLead: bool
             {l10n.t('Rolling Restart…')}
           </ActionButton>
         )}
-        {operation === 'applyPlan' && (
-          <ActionButton look="link" message={{ type: 'applyPlan' }}>
-            {l10n.t('Apply Plan…')}
+        {group.some((finding) => finding.operation === 'changeMembers') && (
+          <ActionButton look="link" message={{ type: 'changeMembers' }}>
+            {l10n.t('Change Members…')}
           </ActionButton>
         )}
         {chart && shownCharts.has(chart) && (

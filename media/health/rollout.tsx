@@ -71,7 +71,12 @@ export function Rollout({
             {
               title: l10n.t('Status'),
               kind: 'wide',
-              cell: ({ text }) => <span class="note">{text}</span>,
+              cell: ({ text, version }) => (
+                <>
+                  {version && `${version} · `}
+                  <span class="note">{text}</span>
+                </>
+              ),
             },
           ]}
         />
@@ -90,8 +95,9 @@ export function Rollout({
 }
 
 /** The header's buttons. An ending has at most one: its next step. */
-function Actions({ ending, isWatching, followUp }: RolloutView) {
+function Actions({ ending, isWatching, isStopping, resumeLabel, followUp }: RolloutView) {
   if (!ending) {
+    if (isStopping) return null;
     return (
       <>
         {isWatching && (
@@ -103,10 +109,10 @@ function Actions({ ending, isWatching, followUp }: RolloutView) {
       </>
     );
   }
-  if (ending !== 'done') {
+  if (resumeLabel !== undefined) {
     return (
       <ActionButton look="primary" message={request({ kind: 'continue' })}>
-        {l10n.t('Continue…')}
+        {resumeLabel}
       </ActionButton>
     );
   }

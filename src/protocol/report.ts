@@ -4,6 +4,8 @@ import type { InputChange } from '../domain/capacity/plan/edit';
 export interface ReportSnapshot {
   readonly type: 'snapshot';
   readonly text: string;
+  /** How the plan's ensemble differs from it in size, if it does. */
+  readonly sizeDifference?: string | undefined;
 }
 
 export type FromReportPage =
@@ -16,7 +18,7 @@ export type FromReportPage =
 /** The commands that the report's buttons run. */
 export type ReportAction =
   | 'writeConfig'
-  | 'apply'
+  | 'changeMembers'
   | 'startLocal'
   | 'loadTest'
   | 'check'

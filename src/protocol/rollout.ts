@@ -16,7 +16,7 @@ export interface RolloutInstruction {
   readonly command: string;
 }
 
-/** The Health page's view of a rolling restart or of applying a plan. */
+/** The Health page's view of a rolling restart or a resize. */
 export interface RolloutView {
   /** Undefined while it runs. */
   readonly ending: RolloutOutcome['ending'] | undefined;
@@ -25,12 +25,17 @@ export interface RolloutView {
   readonly explanation: readonly string[];
   /** The share of the steps that are finished, from 0 to 1. */
   readonly fraction: number;
-  readonly rows: readonly RolloutRow[];
+  /** They have versions only at the end, and if one has changed. */
+  readonly rows: readonly (RolloutRow & { readonly version?: string | undefined })[];
   /** The steps after the current one. */
   readonly laterSteps: readonly string[];
   readonly instruction: RolloutInstruction | undefined;
   /** Whether it is only watching the servers, which the user may cut short. */
   readonly isWatching: boolean;
+  /** Whether it ends after the current step. */
+  readonly isStopping: boolean;
+  /** The button that goes on after an early end. Undefined if nothing is left to do. */
+  readonly resumeLabel: string | undefined;
   /** Empty until it has ended. */
   readonly evidence: readonly RolloutFact[];
   readonly followUp: RolloutFollowUp | undefined;

@@ -57,7 +57,7 @@ export interface RuleTraits {
   /** The servers can only hint at it, and a scan of the tree settles it. */
   readonly needsScan?: boolean;
   /** The operation that the Health page offers for it. */
-  readonly operation?: 'restart' | 'applyPlan' | 'rebalance';
+  readonly operation?: 'restart' | 'changeMembers' | 'rebalance';
   /** The tile of the Health page that shows it. */
   readonly tile?: 'quorum' | 'latency' | 'clients';
 }

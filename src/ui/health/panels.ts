@@ -221,8 +221,8 @@ export class HealthPanels {
         return executeCommand(Commands.ensembleRebalance, { connectionId });
       case 'restart':
         return executeCommand(Commands.ensembleRestart, { connectionId });
-      case 'applyPlan':
-        return executeCommand(PlanCommands.apply, vscode.Uri.parse(planUri), { connectionId });
+      case 'changeMembers':
+        return executeCommand(Commands.ensembleChangeMembers, { connectionId });
       case 'rollout':
         return this.services.rollouts.get(connectionId)?.handle(message.request);
       case 'connect':

@@ -5,7 +5,7 @@ import type { Memento } from './host/memento';
 const keyOf = (connectionId: string): string => `plan.${connectionId}`;
 
 /**
- * Remembers the URI of each connection's plan: the one that was last saved from it, applied to it or
+ * Remembers the URI of each connection's plan: the one that was last saved from it, or
  * chosen on its Health page.
  */
 export class EnsemblePlans implements Disposable {

@@ -2,6 +2,7 @@ import type { Disposable } from '../../base/disposable';
 import { Emitter } from '../../base/event';
 import type { RolloutRequest, RolloutView } from '../../protocol/rollout';
 import type { RolloutDriver } from '../../services/operations/rollout/driver';
+import type { Resize } from '../../services/operations/rollout/resize';
 
 /** A rollout that is running, or whose result is still shown. */
 export interface ShownRollout {
@@ -14,10 +15,10 @@ export interface OwnServers {
   /** Their addresses. If the connection is edited to lead elsewhere, they no longer apply. */
   readonly connectString: string;
   readonly driver: RolloutDriver;
-  /** The folder of their config files. */
-  readonly folder: string;
+  /** The URI of the plan that they were started from. */
+  readonly plan: string | undefined;
   /** Updates the connection after the members have changed. */
-  readonly afterApply?: () => Promise<void>;
+  readonly afterResize: (resize: Resize) => Promise<void>;
 }
 
 /** Connects rollouts with the Health page and with the features that run servers, by connection ID. */
@@ -51,7 +52,7 @@ export class Rollouts implements Disposable {
   }
 
   dispose(): void {
-    for (const rollout of this.shown.values()) void rollout.handle({ kind: 'stop' });
+    for (const rollout of this.shown.values()) void rollout.handle({ kind: 'close' });
     this.changed.dispose();
   }
 }

@@ -1,8 +1,10 @@
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { queryLocalStatus } from '../../../src/services/capacity/local/serverStatus';
 import { STEADY_SERVERS } from '../../integration/operations/balanceSupport';
+import { startRunCommand } from '../../integration/rolloutSupport';
+import { zkw } from '../../integration/zkwProcess';
 import { isLong } from '../../tools/long';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import { accessibilityProblems } from '../support/accessibility';
@@ -25,8 +27,14 @@ function findParts(current: () => Workbench) {
     await current().modal.getByRole('button', { name: action, exact: true }).click();
     await current().modal.filter({ hasText: expected }).waitFor({ state: 'detached' });
   };
+  const chooseToRemove = async (...ids: number[]): Promise<void> => {
+    const { quickInput } = current();
+    await quickInput.pick('Remove Servers…');
+    for (const id of ids) await quickInput.option(`Server ${id}`).getByRole('checkbox').click();
+    await quickInput.accept();
+  };
 
-  return { section, button, heading, claims, quorumWarning, confirm };
+  return { section, button, heading, claims, quorumWarning, confirm, chooseToRemove };
 }
 
 export const rollout = (scene: () => Pick<Scene, 'workbench'>) =>
@@ -41,7 +49,9 @@ export const rollout = (scene: () => Pick<Scene, 'workbench'>) =>
       return () => workbench.closeEditors();
     });
 
-    const { section, button, heading, claims, quorumWarning, confirm } = findParts(() => workbench);
+    const { section, button, heading, claims, quorumWarning, confirm, chooseToRemove } = findParts(
+      () => workbench,
+    );
 
     it('restarts the sandbox, the leader last, and offers to rebalance', async () => {
       await workbench.run('ZooKeeper: Start Sandbox');
@@ -58,7 +68,7 @@ export const rollout = (scene: () => Pick<Scene, 'workbench'>) =>
       await heading('Sandbox: the restart is complete');
       expect(await section().locator('[data-phase="done"]').count()).toBe(3);
       expect((await section().locator('.tiles').innerText()).replace(/\s+/g, ' ')).toMatch(
-        /^Duration [\d.]+ s Leader changes 1 Longest time without a leader ([\d.]+ m?s|none observed)/,
+        /^Duration [\d.]+ s Leader changes 1 Longest time without a leader ([\d.]+ m?s|too short to measure)/,
       );
       const page = workbench.webview();
       expect(await page.getByRole('heading', { level: 1 }).count()).toBe(1);
@@ -69,11 +79,10 @@ export const rollout = (scene: () => Pick<Scene, 'workbench'>) =>
       await checkLayout(workbench, 'rollout-done');
       await expect.poll(() => accessibilityProblems(workbench)).toEqual([]);
       await button('Rebalance Clients…').click();
+      await section().waitFor({ state: 'detached' });
       await confirm(/even out the servers/, 'More Options…');
       await workbench.quickInput.option('Balance Request Rates Instead').waitFor();
       await workbench.quickInput.cancel();
-      await button('Back to Health').click();
-      await section().waitFor({ state: 'detached' });
       await claims().waitFor();
       expect(await quorumWarning().count()).toBe(0);
       await workbench.closeEditors();
@@ -122,7 +131,10 @@ export const rollout = (scene: () => Pick<Scene, 'workbench'>) =>
         const unconfirmed = claims().locator('[data-tone]:not([data-tone="healthy"])');
         await expect.poll(() => unconfirmed.count()).toBe(0);
         await button('Continue…').click();
-        await confirm(/2\. Restart server \d(?![^]*3\. Restart)/, 'Restart');
+        // The server that failed is restarted again.
+        await confirm(/3\. Restart server/, 'Restart');
+        await turnOf(first);
+        await first.restart();
         await watchOf(`server ${ensemble.servers.indexOf(first) + 1} stays`);
         await button('Continue Now').click();
         for (const server of [second, leader]) {
@@ -139,29 +151,74 @@ export const rollout = (scene: () => Pick<Scene, 'workbench'>) =>
       }
     }, 420_000);
 
-    it('applies a plan without a server that is gone for good', async () => {
+    it('holds the lock after Stop until a slow command has restarted its server', async () => {
+      const ensemble = await startEnsemble(3, STEADY_SERVERS);
+      let proceed = (): void => {};
+      const drained = new Promise<void>((resolve) => (proceed = resolve));
+      const command = await startRunCommand(async ({ id }) => {
+        if (command.requests.length === 1) await drained;
+        await ensemble.servers[id - 1]?.restart('listening');
+      });
+      try {
+        await ensemble.leader();
+        await workbench.setExtraConnections([{ ...local(ensemble), id: 'slow', name: 'Slow' }]);
+        await connect(workbench, 'Slow');
+        await workbench.contextMenu(workbench.row('Slow'), 'Server', 'Rolling Restart…');
+        await workbench.quickInput.pick('Run My Command…');
+        await expect.poll(() => workbench.quickInput.value()).toContain('systemctl');
+        await workbench.quickInput.fill(command.run.replaceAll('\n', ' '));
+        await workbench.quickInput.accept();
+        await confirm(/Restart the servers one at a time\?/, 'Restart');
+        await expect.poll(() => command.requests.length, { timeout: 60_000 }).toBe(1);
+        await button('Stop').press('Enter');
+        await heading('Slow: stopping after this step');
+        await checkLayout(workbench, 'rollout-stopping');
+
+        const gate = ['restart', ensemble.connectString];
+        const rival = await zkw([...gate, '--apply', '--run', command.run, '--stable-for', '0s']);
+        expect(rival.code).toBe(1);
+        expect(rival.stdout).toMatch(/another rollout/i);
+        proceed();
+        await heading('Slow: stopped at your request');
+        expect(command.requests).toHaveLength(1);
+        expect((await zkw(gate)).code).toBe(0);
+        expect(await workbench.log()).toContain(
+          `slow: rollout: restart server ${command.requests[0]?.id}`,
+        );
+        await workbench.screenshot('rollout-canceled');
+
+        await button('Restart the Rest…').click();
+        await workbench.quickInput.pick('Guide Me…');
+        await confirm(/2\. Restart server \d(?![^]*3\. Restart)/, 'Cancel');
+        await button('Back to Health').click();
+        await section().waitFor({ state: 'detached' });
+        await workbench.closeEditors();
+        await disconnect(workbench, 'Slow');
+      } finally {
+        await Promise.all([command.close(), ensemble.stop()]);
+      }
+    }, 300_000);
+
+    it('removes a server that is gone for good', async () => {
       const extraConfig = { ...STEADY_SERVERS.extraConfig, skipACL: 'yes' };
       const ensemble = await startEnsemble(3, { extraConfig });
-      const plan = join(workbench.workspace, 'gone.zkplan.json');
       try {
         const leader = await ensemble.leader();
         const gone = ensemble.servers.find((server) => server !== leader) ?? expect.unreachable();
         await gone.kill();
-        const goals = { voters: 3, outageGoalMinutesPerYear: 100_000 };
-        await writeFile(plan, JSON.stringify({ version: 2, ensemble: goals }));
         await workbench.setExtraConnections([{ ...local(ensemble), id: 'gone', name: 'Bereft' }]);
         await connect(workbench, 'Bereft');
-        await workbench.openFile('gone.zkplan.json');
-        await workbench.webview().getByRole('heading', { name: 'Run 3 servers' }).waitFor();
-        await workbench.contextMenu(workbench.row('Bereft'), 'Server', 'Apply Plan…');
-        await workbench.quickInput.option('Guide Me…').waitFor();
+        await workbench.contextMenu(workbench.row('Bereft'), 'Server', 'Change Members…');
+        await workbench.quickInput.option(`Replace Server ${gone.id}…`).waitFor();
+        await workbench.screenshot('rollout-members');
+        await chooseToRemove(gone.id);
+        await workbench.quickInput.pick('Run My Command…');
+        await expect.poll(() => workbench.quickInput.value()).toContain('{servers}');
         await workbench.quickInput.accept();
-        await confirm(/1\. Start server/, `Server ${gone.id} Is Gone for Good…`);
-        await confirm(new RegExp(`1\\. Remove server ${gone.id} with reconfig`), 'Apply');
-        await confirm(/name a server that stays\?/, 'Remove Servers');
+        await confirm(/- server\.\d=(?![^]*never start)/, `Server ${gone.id} Is Gone for Good…`);
+        await confirm(/never start again[^]*1\. Remove server \d with reconfig/, 'Change Members');
         await button('Continue Now').click({ timeout: 60_000 });
-        await heading('Bereft: the plan is applied');
-        expect(await section().innerText()).toContain('2 of the plan’s 3 voters');
+        await heading('Bereft: the members have changed');
         const rest = ensemble.servers.filter((server) => server !== gone);
         expect(await section().locator('code').innerText()).toBe(
           rest.map(({ connectString }) => connectString).join(),
@@ -169,7 +226,7 @@ export const rollout = (scene: () => Pick<Scene, 'workbench'>) =>
         await workbench.closeEditors();
         await disconnect(workbench, 'Bereft');
       } finally {
-        await Promise.all([ensemble.stop(), rm(plan, { force: true })]);
+        await ensemble.stop();
       }
     }, 240_000);
   });
@@ -177,9 +234,11 @@ export const rollout = (scene: () => Pick<Scene, 'workbench'>) =>
 /** Needs a window with working terminals, and the local ensemble's default ports. */
 export const localResize = (scene: () => Pick<Scene, 'workbench'>) =>
   describe('resizing', { tags: 'rollout' }, () => {
-    const { section, button, heading, confirm } = findParts(() => scene().workbench);
+    const { section, button, heading, confirm, chooseToRemove } = findParts(
+      () => scene().workbench,
+    );
 
-    it('resizes a local ensemble from three servers to five and back', async () => {
+    it('resizes a local ensemble from three servers to five, back, and to five again', async () => {
       const { workbench } = scene();
       const file = (path: string): string => join(workbench.workspace, path);
       const writePlan = (voters: number) =>
@@ -192,17 +251,22 @@ export const localResize = (scene: () => Pick<Scene, 'workbench'>) =>
         const all = [0, 1, 2, 3, 4].map((at) => queryLocalStatus(21_811 + at, signal));
         return (await Promise.all(all)).filter((status) => status?.mode).length;
       };
-      const apply = async (voters: number): Promise<void> => {
-        await workbench.closeEditors();
-        await writePlan(voters);
-        await workbench.openFile('resize.zkplan.json');
-        await workbench
-          .webview()
-          .getByRole('heading', { name: `Run ${voters} servers` })
-          .waitFor();
-        await workbench.contextMenu(workbench.row('Local ensemble'), 'Server', 'Apply Plan…');
+      const offer = () => workbench.webview().getByRole('button', { name: 'Change Members…' });
+      const changeMembers = () =>
+        workbench.contextMenu(workbench.row('Local ensemble'), 'Server', 'Change Members…');
+      const finish = async (count: number): Promise<void> => {
+        await heading('Local ensemble: changing the members');
+        await heading('Local ensemble: the members have changed', 300_000);
+        expect(await countServing()).toBe(count);
+      };
+      const grow = async (): Promise<void> => {
+        await workbench.quickInput.pick('Add Servers…');
+        await expect.poll(() => workbench.quickInput.value()).toBe('4, 5');
+        await workbench.quickInput.accept();
         await workbench.modal.waitFor();
-        await workbench.screenshot(`rollout-apply-${voters}`);
+        await workbench.screenshot('rollout-add');
+        await confirm(/\+ server\.4=[^]*\+ server\.5=/, 'Change Members');
+        await finish(5);
       };
       await workbench.closeEditors();
       await writePlan(3);
@@ -215,30 +279,35 @@ export const localResize = (scene: () => Pick<Scene, 'workbench'>) =>
         await workbench.row('Local ensemble').waitFor({ timeout: 90_000 });
         await connect(workbench, 'Local ensemble');
 
-        await apply(5);
-        await confirm(/\+ server 4[^]*\+ server 5/, 'Apply');
-        await heading('Local ensemble: the plan is applied', 300_000);
-        expect(await countServing()).toBe(5);
+        expect(await offer().count()).toBe(0);
+        await writePlan(5);
+        await offer().waitFor();
+        await workbench.screenshot('rollout-plan');
+        await offer().click();
+        await grow();
         await expect.poll(() => workbench.userSettings()).toContain('127.0.0.1:21815');
         const connectString = [1, 2, 3, 4, 5].map((id) => `127.0.0.1:2181${id}`).join();
         expect(await section().locator('code').innerText()).toBe(connectString);
         expect(await button('Rebalance Clients…').count()).toBe(0);
-        await checkLayout(workbench, 'rollout-applied');
+        await checkLayout(workbench, 'rollout-resized');
         await button('Copy Connect String').click();
         await expect
           .poll(() => workbench.page.evaluate('navigator.clipboard.readText()'))
           .toBe(connectString);
         expect(await readFile(file('resize/local/.gitignore'), 'utf8')).toContain('\nversion-2/\n');
 
-        await apply(3);
-        await confirm(/- server 4[^]*- server 5/, 'Apply');
+        await changeMembers();
+        await chooseToRemove(4, 5);
+        await confirm(/- server\.4=[^]*- server\.5=/, 'Change Members');
         await confirm(/name a server that stays\?/, 'Remove Servers');
-        await heading('Local ensemble: applying the plan');
-        await heading('Local ensemble: the plan is applied', 300_000);
-        expect(await countServing()).toBe(3);
+        await finish(3);
         expect(await readFile(file('resize/local/server.1/zoo.cfg'), 'utf8')).not.toContain(
           'server.4',
         );
+
+        await changeMembers();
+        await grow();
+        expect((await readdir(file('resize/local/server.4/data'))).join()).toContain('old-');
         await workbench.closeEditors();
         await workbench.contextMenu(workbench.row('Local ensemble'), 'Remove Connection…');
         await confirm(/Local ensemble/, 'Remove');
@@ -247,5 +316,5 @@ export const localResize = (scene: () => Pick<Scene, 'workbench'>) =>
         await workbench.run('Terminal: Kill All Terminals');
         await rm(file('resize'), { recursive: true, force: true, maxRetries: 5 });
       }
-    }, 720_000);
+    }, 1_080_000);
   });

@@ -20,12 +20,9 @@ import { findGaps, metricObstacle } from './server/gaps';
 import { measureRecentActivity } from './server/history';
 
 const PLAN_RULES: Rules<PlanObservations> = {
-  'ensemble-too-small': withTraits(ensembleTooSmall, {
-    isRolloutEffect: true,
-    operation: 'applyPlan',
-  }),
+  'ensemble-too-small': withTraits(ensembleTooSmall, { isRolloutEffect: true }),
   'plan-exceeded': planExceeded,
-  'plan-differs': withTraits(planDiffers, { isRolloutEffect: true, operation: 'applyPlan' }),
+  'plan-differs': withTraits(planDiffers, { isRolloutEffect: true }),
 };
 
 /**

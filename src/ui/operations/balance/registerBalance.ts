@@ -12,11 +12,10 @@ export function registerBalance(services: Services): Disposable {
   const { sessions, connections, samplers, rollouts, ui, log } = services;
   const store = new DisposableStore();
   const documents = store.add(new ResponseDocuments('zkrebalance'));
-  /** Resolves to true once a plan has been carried out. */
-  const run = async (row?: { readonly connectionId?: string }): Promise<boolean> => {
+  const run = async (row?: { readonly connectionId?: string }): Promise<void> => {
     const session = await chooseSession(sessions, ui, connections, row?.connectionId);
     const sampler = session && (await samplers.get()).of(session.id);
-    if (!session || !sampler) return false;
+    if (!session || !sampler) return;
     const { ClientReader } = await import('../../../services/operations/balance/clientReader');
     const { rebalanceClients } = await import('./rebalanceClients');
     const setting = commandSetting(Settings.rebalancePrefix);
@@ -32,7 +31,6 @@ export function registerBalance(services: Services): Disposable {
       showCommands: (text) => documents.show('ss -K', text, 'plaintext'),
       copy: (text) => vscode.env.clipboard.writeText(text),
     });
-    return true;
   };
   store.add(registerCommands(log, { [Commands.ensembleRebalance]: run }));
   return store;

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
-import type { ServerDifference } from '../../../domain/operations/apply/differences';
+import type { MemberChange } from '../../../domain/operations/rollout/members';
 import type { RolloutPreview, RolloutRow } from '../../../domain/operations/rollout/progress';
 import type { RolloutStep } from '../../../domain/rollout/state';
 import { describeStep } from '../../../domain/rollout/steps';
@@ -10,9 +10,9 @@ import {
   exampleCommand,
   parseServerCommand,
 } from '../../../services/operations/rollout/commandDriver';
+import type { RolloutRisk } from '../../../services/operations/rollout/options';
 import type { RolloutWay } from '../../../services/operations/rollout/ways';
 import { Canceled, type PickItem, type Prompter } from '../../shared/prompts/prompter';
-import { MAX_DIALOG_LINES } from '../../shared/text/plainText';
 
 /** The user's choice among the ways to act. */
 export type ChosenWay = RolloutWay & { readonly command?: string };
@@ -20,7 +20,7 @@ export type ChosenWay = RolloutWay & { readonly command?: string };
 /** A dialog gets too tall with more. The Health page lists them all. */
 const MAX_STEPS = 7;
 
-/** Asks who carries out the steps, and for the command if the saved one can't do the job. */
+/** Asks who carries out the steps, and for the command if there is one. */
 export async function askWay(
   ui: Prompter,
   title: string,
@@ -108,82 +108,69 @@ export async function askServers(
 export function describeHostedStep(
   step: RolloutStep,
   rows: readonly RolloutRow[],
-  isResizing: boolean,
+  isResize: boolean,
 ): string {
   const { host = '' } = rows.find(({ id }) => id === step.id) ?? {};
-  return `${describeStep(step, isResizing)} · ${displayName(host)}`;
+  return `${describeStep(step, isResize)} · ${displayName(host)}`;
 }
 
 /** Lists the first steps. If that leaves some out, it names every host instead. */
-export function listPreviewSteps(
-  { rows, remaining }: RolloutPreview,
-  isResizing: boolean,
-): string[] {
+export function listPreviewSteps({ rows, remaining }: RolloutPreview, isResize: boolean): string[] {
   if (remaining.length <= MAX_STEPS) {
     return remaining.map((step, at) => {
       // A server's role is known only until its first step.
       const isFirst = remaining.findIndex(({ id }) => id === step.id) === at;
       const role = isFirst ? rows.find(({ id }) => id === step.id)?.text : undefined;
-      return `${at + 1}. ${describeHostedStep(step, rows, isResizing)}${role ? ` · ${role}` : ''}`;
+      return `${at + 1}. ${describeHostedStep(step, rows, isResize)}${role ? ` · ${role}` : ''}`;
     });
   }
   const hosts = [...new Set(rows.map(({ host }) => displayName(host)))].join(', ');
   return [l10n.t('{0} steps, on these hosts: {1}', remaining.length, hosts)];
 }
 
+/** Joins a preview's paragraphs. Line breaks in a server's text can't push a warning out of sight. */
+export const joinPreview = (paragraphs: readonly (readonly string[])[]): string =>
+  paragraphs
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.map((line) => line.replaceAll('\n', ' ')).join('\n'))
+    .join('\n\n');
+
 /**
- * Joins a preview's paragraphs. If they don't fit in a dialog, the settings go last and are cut.
- * New and leaving servers, the hosts, the command and the warnings are always complete.
+ * Asks what no server can tell: that a replaced host stays off, or that clients have moved.
+ * @throws `Canceled` if the user declines
  */
-export function joinPreview(
-  connection: string,
-  differences: readonly string[],
-  rest: readonly (readonly string[])[],
-): string {
-  const join = (paragraphs: readonly (readonly string[])[]): string[] =>
-    paragraphs.flatMap((lines) =>
-      lines.length > 0 ? ['', ...lines.map((line) => line.replaceAll('\n', ' '))] : [],
-    );
-  const lines = [connection, ...join([differences, ...rest])];
-  if (lines.length <= MAX_DIALOG_LINES) return lines.join('\n');
-  const members = differences.filter((line) => /^[+-]/.test(line));
-  const settings = differences.filter((line) => !members.includes(line));
-  const kept = [connection, ...join([members, ...rest])];
-  const room = Math.max(0, MAX_DIALOG_LINES - kept.length - 2);
-  const shown = settings.length > room ? [...settings.slice(0, room), '…'] : settings;
-  return [...kept, ...join([shown])].join('\n');
-}
-
-/** Asks the user to confirm that no client depends on the servers that leave. */
-export async function confirmRemoval(
+export async function confirmDepartures(
   ui: Prompter,
-  differences: readonly ServerDifference[],
+  { removed, replaced }: MemberChange,
+  gone: readonly number[],
 ): Promise<void> {
-  const leaving = differences.filter(({ change }) => change === 'remove');
-  if (leaving.length === 0) return;
-  const isConfirmed = await ui.confirm({
-    message: l10n.t('Does every client’s connect string name a server that stays?'),
-    detail: l10n.t(
-      'A client that knows only these servers can’t reconnect: {0}. Their data is kept.',
-      leaving.map(({ id, host }) => `${id} (${displayName(host)})`).join(', '),
-    ),
-    action: l10n.t('Remove Servers'),
-  });
-  if (!isConfirmed) throw new Canceled();
+  const leaving = [...removed].filter(([id]) => !gone.includes(id));
+  const question =
+    replaced !== undefined
+      ? {
+          message: l10n.t('Will the old host of server {0} stay off for good?', replaced),
+          detail: l10n.t('Two servers with one ID can lose writes.'),
+          action: l10n.t('Replace Server'),
+        }
+      : leaving.length > 0 && {
+          message: l10n.t('Does every client’s connect string name a server that stays?'),
+          detail: l10n.t(
+            'A client that knows only these servers can’t reconnect: {0}. Their data is kept.',
+            leaving.map(([id, { host }]) => `${id} (${displayName(host)})`).join(', '),
+          ),
+          action: l10n.t('Remove Servers'),
+        };
+  if (question && !(await ui.confirm(question))) throw new Canceled();
 }
 
-/** Asks for the separate consent that an outage needs. */
-export const askConsent = (ui: Prompter, risk: string): Promise<boolean> =>
+/** Asks for the separate consent that a risk needs. */
+export const askConsent = (ui: Prompter, risk: RolloutRisk, detail: string): Promise<boolean> =>
   ui.confirm({
-    message: l10n.t('Accept an outage?'),
-    detail: risk,
-    action: l10n.t('Accept Outage'),
-  });
-
-/** Asks whether to go on although the lock can't rule out another rollout. */
-export const askUnlocked = (ui: Prompter, risk: string): Promise<boolean> =>
-  ui.confirm({
-    message: l10n.t('Continue although another rollout may interfere?'),
-    detail: risk,
-    action: l10n.t('Continue Anyway'),
+    message: {
+      outage: l10n.t('Accept an outage?'),
+      degraded: l10n.t('Continue although a voter is down?'),
+      unlocked: l10n.t('Continue although another rollout may interfere?'),
+    }[risk],
+    detail,
+    action: risk === 'outage' ? l10n.t('Accept Outage') : l10n.t('Continue Anyway'),
   });

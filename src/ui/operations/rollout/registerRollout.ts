@@ -1,20 +1,17 @@
 import type { Disposable } from '../../../base/disposable';
 import { registerCommands } from '../../shared/host/commands';
-import { Commands, PlanCommands } from '../../shared/host/contributions';
+import { Commands } from '../../shared/host/contributions';
 import type { Services } from '../../shared/services';
-import { choosePlan } from '../../shared/znodes/planUri';
 import { getConnectionId } from '../../shared/znodes/znodeLocation';
 
-/** Registers *Rolling Restart…* and *Apply Plan…*. The implementation loads on first use. */
+/** Registers *Rolling Restart…* and *Change Members…*. The implementation loads on first use. */
 export function registerRollout(services: Services): Disposable {
-  const load = () => import('./startRollout');
+  const start = async (row: unknown, isResize: boolean) => {
+    const { startRollout } = await import('./startRollout');
+    await startRollout(services, { connectionId: getConnectionId(row), isResize });
+  };
   return registerCommands(services.log, {
-    [Commands.ensembleRestart]: async (row) =>
-      (await load()).startRollout(services, { connectionId: getConnectionId(row) }),
-    [PlanCommands.apply]: async (target, connection) => {
-      const plan = await choosePlan(target, services.ui);
-      const connectionId = getConnectionId(target) ?? getConnectionId(connection);
-      await (await load()).startRollout(services, { connectionId, plan });
-    },
+    [Commands.ensembleRestart]: (row) => start(row, false),
+    [Commands.ensembleChangeMembers]: (row) => start(row, true),
   });
 }

@@ -14,7 +14,11 @@ import { displayName } from '../../../domain/znodes/displayName';
 import type { RolloutInstruction, RolloutRequest, RolloutView } from '../../../protocol/rollout';
 import { describePreparation } from '../../../services/operations/rollout/commandDriver';
 import type { RolloutDriver, ServerAction } from '../../../services/operations/rollout/driver';
-import { findFollowUp, listEvidence } from '../../../services/operations/rollout/ending';
+import {
+  describeVersions,
+  findFollowUp,
+  listEvidence,
+} from '../../../services/operations/rollout/ending';
 import type { RolloutOptions } from '../../../services/operations/rollout/options';
 import type { PodGroup } from '../../../services/operations/rollout/podEnsemble';
 import { runRollout } from '../../../services/operations/rollout/rollout';
@@ -23,7 +27,7 @@ import { Commands, HEALTH_VIEW } from '../../shared/host/contributions';
 import type { ShownRollout } from '../../shared/rollouts';
 import type { Services } from '../../shared/services';
 import { plainText } from '../../shared/text/plainText';
-import { askConsent, askUnlocked, describeHostedStep } from './questions';
+import { askConsent, describeHostedStep } from './questions';
 
 /** How long a complete rollout covers the Health page. Its numbers are not updated. */
 const RESULT_MS = 2 * 60_000;
@@ -32,13 +36,12 @@ export interface ConfirmedRollout {
   readonly connectionId: string;
   /** The connection's name, escaped for display. */
   readonly name: string;
-  readonly isPlan: boolean;
-  readonly isResizing: boolean;
+  readonly isResize: boolean;
   readonly preview: RolloutPreview;
   readonly pods: PodGroup | undefined;
-  /** Previews and confirms the remaining steps. */
-  readonly resume: () => Promise<void>;
-  /** Updates the connection and the plan after the last step. */
+  /** Previews and confirms the remaining steps, or a restart of only the servers in `rest`. */
+  readonly resume: (rest: readonly number[]) => Promise<void>;
+  /** Updates the connection after the last step. */
   readonly afterwards: (() => Promise<void>) | undefined;
   /** Throws if the connection has become read-only. */
   readonly checkWritable: () => void;
@@ -46,6 +49,7 @@ export interface ConfirmedRollout {
 
 /** Runs a rollout, and keeps its view on the Health page and in the status bar up to date. */
 export class RolloutRun implements ShownRollout {
+  private readonly stop = new AbortController();
   private readonly abort = new AbortController();
   private readonly statusItem = vscode.window.createStatusBarItem(vscode.StatusBarAlignment.Left);
   private progress: RolloutProgress & Partial<RolloutOutcome>;
@@ -55,7 +59,7 @@ export class RolloutRun implements ShownRollout {
     followUp: undefined,
   };
   private published = '';
-  private isClosed = false;
+  private loggedStep: RolloutStep | undefined;
 
   constructor(
     private readonly services: Pick<Services, 'ui' | 'log' | 'rollouts'>,
@@ -71,46 +75,37 @@ export class RolloutRun implements ShownRollout {
    */
   async start(options: RolloutOptions, driver: RolloutDriver | undefined): Promise<void> {
     const { ui, log } = this.services;
-    const { connectionId, checkWritable, afterwards } = this.job;
+    const { connectionId, preview, checkWritable, afterwards } = this.job;
     const showHealth = { command: Commands.healthShow, title: l10n.t('Show Health') };
     this.statusItem.command = { ...showHealth, arguments: [{ connectionId }] };
     this.statusItem.show();
     this.publish();
-    // Like any write, every step is logged, and refused if the connection has become read-only.
-    const guarded: RolloutDriver = {
-      isManual: !driver,
-      check: (progress) => (checkWritable(), driver?.check?.(progress)),
-      isDown: async (id, signal) => (await driver?.isDown?.(id, signal)) === true,
-      ...(driver?.readLog && { readLog: driver.readLog.bind(driver) }),
-      act: (action, signal) => {
-        checkWritable();
-        log.info(`${connectionId}: rollout: ${action.step.action} server ${action.step.label}`);
-        return driver ? driver.act(action, signal) : this.guide(action, signal);
-      },
-    };
     try {
       const outcome = await runRollout(
         {
           ...options,
           signal: this.abort.signal,
-          askConsent: (risk) => askConsent(ui, risk),
-          askUnlocked: (risk) => askUnlocked(ui, risk),
+          stopSignal: this.stop.signal,
+          // Confirming a preview that named the voter was the consent.
+          askConsent: async (risk, text) =>
+            (risk === 'degraded' && preview.warnings.includes(text)) || askConsent(ui, risk, text),
           checkWritable,
-          onProgress: (progress) => this.publish(progress),
+          onProgress: (progress) => {
+            this.logStep(progress);
+            this.publish(progress);
+          },
         },
-        guarded,
+        driver ?? { isManual: true, act: (action, signal) => this.guide(action, signal) },
       );
       const explanation = [...outcome.explanation];
       // Updating the connection closes the sampler, so this comes first.
-      const followUp = await findFollowUp(options, this.job.preview, outcome);
+      const followUp = await findFollowUp(options, outcome);
       if (outcome.ending === 'done') {
         // Health needs a sample from after the last step. The first call may return one in flight.
         for (let count = 0; count < 2; count++) await options.sampler.sampleNow().catch(() => {});
         await afterwards?.().catch((error: unknown) => {
           log.error('rollout', error);
-          explanation.push(
-            l10n.t('The connection or the plan could not be updated: {0}', messageOf(error)),
-          );
+          explanation.push(l10n.t('The connection could not be updated: {0}', messageOf(error)));
         });
       }
       this.result = { evidence: listEvidence(outcome), followUp };
@@ -123,7 +118,7 @@ export class RolloutRun implements ShownRollout {
     const { ending, title, explanation } = this.view;
     log.info(`${connectionId}: rollout: ${[ending, ...explanation].join(' ')}`);
     if (ending === 'done') setTimeout(() => this.expire(), RESULT_MS).unref();
-    if (this.isClosed || isHealthVisible()) return;
+    if (this.abort.signal.aborted || isHealthVisible()) return;
     ui.notify({
       severity: ending === 'done' || ending === 'canceled' ? 'info' : 'warning',
       message: title,
@@ -134,7 +129,8 @@ export class RolloutRun implements ShownRollout {
   }
 
   get view(): RolloutView {
-    const { rows, remaining, finished, ending, explanation, watch } = this.progress;
+    const { rows, remaining, finished, ending, explanation, watch, versions = [] } = this.progress;
+    const releases = describeVersions({ versions });
     const steps = remaining.map((step) => this.describe(step));
     const total = finished + steps.length;
     const count = l10n.t('Step {0} of {1}', Math.min(finished + 1, total), total);
@@ -143,22 +139,15 @@ export class RolloutRun implements ShownRollout {
       title: l10n.t('{0}: {1}', this.job.name, this.describeState()),
       explanation: explanation ?? [watch ? describeWatch(watch) : count],
       isWatching: !ending && watch !== undefined,
+      isStopping: this.stop.signal.aborted,
+      resumeLabel: this.describeResume(),
       ...this.result,
       fraction: finished / (total || 1),
-      rows: rows.map((row) => {
-        if (ending && row.phase === 'acting')
-          return {
-            ...row,
-            host: displayName(row.host),
-            phase: 'pending',
-            text: l10n.t('step not finished'),
-          };
-        const isAwaited = row.phase === 'acting' && this.instruction;
-        return {
-          ...row,
-          host: displayName(row.host),
-          ...(isAwaited && { text: l10n.t('waiting for you') }),
-        };
+      rows: rows.map((given) => {
+        const row = { ...given, host: displayName(given.host), version: releases.get(given.id) };
+        if (row.phase !== 'acting') return row;
+        if (ending) return { ...row, phase: 'pending', text: l10n.t('step not finished') };
+        return this.instruction ? { ...row, text: l10n.t('waiting for you') } : row;
       }),
       laterSteps: ending || watch ? steps : steps.slice(1),
       instruction: this.instruction,
@@ -169,18 +158,19 @@ export class RolloutRun implements ShownRollout {
     const { connectionId, resume } = this.job;
     switch (request.kind) {
       case 'stop':
-        return this.abort.abort();
+        this.stop.abort();
+        return this.publish();
       case 'skipWatch':
         return this.progress.watch?.skip();
       case 'continue':
-        return resume().catch((error: unknown) => reportError('rollout', error, this.services.log));
+        return resume(this.progress.rest ?? []).catch((error: unknown) =>
+          reportError('rollout', error, this.services.log),
+        );
       case 'rebalance':
-        // Rebalancing outdates the result's connection counts. Health has the current ones.
-        if (await vscode.commands.executeCommand(Commands.ensembleRebalance, { connectionId }))
-          this.expire();
-        return;
+        // Health's bars show the clients moving.
+        this.expire();
+        return vscode.commands.executeCommand(Commands.ensembleRebalance, { connectionId });
       case 'close':
-        this.isClosed = true;
         this.abort.abort();
         return this.services.rollouts.set(connectionId, undefined);
     }
@@ -198,18 +188,35 @@ export class RolloutRun implements ShownRollout {
   }
 
   private describeState(): string {
-    const { isPlan } = this.job;
+    const { isResize } = this.job;
     return {
-      running: isPlan ? l10n.t('applying the plan') : l10n.t('rolling restart'),
-      done: isPlan ? l10n.t('the plan is applied') : l10n.t('the restart is complete'),
+      running: isResize ? l10n.t('changing the members') : l10n.t('rolling restart'),
+      done: isResize ? l10n.t('the members have changed') : l10n.t('the restart is complete'),
+      stopping: l10n.t('stopping after this step'),
       refused: l10n.t('nothing was changed'),
       stopped: l10n.t('stopped before the end'),
       canceled: l10n.t('stopped at your request'),
-    }[this.progress.ending ?? 'running'];
+    }[this.progress.ending ?? (this.stop.signal.aborted ? 'stopping' : 'running')];
+  }
+
+  private describeResume(): string | undefined {
+    const { ending, rest = [], restarted = [] } = this.progress;
+    if (!ending || ending === 'done') return undefined;
+    if (this.job.isResize || restarted.length === 0) return l10n.t('Continue…');
+    return rest.length > 0 ? l10n.t('Restart the Rest…') : undefined;
+  }
+
+  /** Like any write, every step is logged. */
+  private logStep({ rows, remaining: [step] }: RolloutProgress): void {
+    if (!step || step === this.loggedStep || !rows.some(({ phase }) => phase === 'acting')) return;
+    this.loggedStep = step;
+    this.services.log.info(
+      `${this.job.connectionId}: rollout: ${step.action} server ${step.label}`,
+    );
   }
 
   private describe(step: RolloutStep): string {
-    return describeHostedStep(step, this.progress.rows, this.job.isResizing);
+    return describeHostedStep(step, this.progress.rows, this.job.isResize);
   }
 
   /** Shows a step until the servers show that it has happened. */
@@ -229,7 +236,7 @@ export class RolloutRun implements ShownRollout {
     this.progress = progress;
     const { view } = this;
     const text = JSON.stringify(view);
-    if (this.isClosed || text === this.published) return;
+    if (this.abort.signal.aborted || text === this.published) return;
     this.published = text;
     const icon = view.instruction ? 'checklist' : 'sync~spin';
     this.statusItem.text = `$(${icon}) ${plainText(view.instruction?.title ?? view.title)}`;

@@ -70,6 +70,7 @@ export const Commands = {
   healthShow: 'zookeeperWorkbench.health.show',
   ensembleRebalance: 'zookeeperWorkbench.ensemble.rebalance',
   ensembleRestart: 'zookeeperWorkbench.ensemble.restart',
+  ensembleChangeMembers: 'zookeeperWorkbench.ensemble.changeMembers',
   znodeStat: 'zookeeperWorkbench.znode.stat',
   znodeOwner: 'zookeeperWorkbench.znode.owner',
   ringShow: 'zookeeperWorkbench.ring.show',
@@ -111,8 +112,6 @@ export const PlanCommands = {
   saveRunning: 'zookeeperWorkbench.plan.saveRunning',
   /** Applies measured inputs to a plan. */
   applyMeasuredLoad: 'zookeeperWorkbench.plan.applyMeasuredLoad',
-  /** Also takes `{connectionId}`, after the URI or in its place. */
-  apply: 'zookeeperWorkbench.plan.apply',
   startLocal: 'zookeeperWorkbench.plan.startLocal',
 } as const;
 
@@ -169,6 +168,7 @@ export const Settings = {
   requestTimeout: 'session.requestTimeout',
   rebalancePrefix: 'rebalance.commandPrefix',
   rolloutCommand: 'rollout.command',
+  membersCommand: 'rollout.membersCommand',
   editRate: 'edit.requestsPerSecond',
   decoders: 'values.decoders',
   assistant: 'assistant',

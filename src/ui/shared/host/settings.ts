@@ -34,7 +34,7 @@ export const onDidChangeEnsembleInterval = onDidChange(Settings.ensembleInterval
 
 /** A setting that names a program to run, so a workspace can't set it. It is '' until it is set. */
 export const commandSetting = (
-  name: typeof Settings.rebalancePrefix | typeof Settings.rolloutCommand,
+  name: (typeof Settings)['rebalancePrefix' | 'rolloutCommand' | 'membersCommand'],
 ) => ({
   read(): string {
     const value = vscode.workspace.getConfiguration(PREFIX).inspect<unknown>(name)?.globalValue;

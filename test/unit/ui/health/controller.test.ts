@@ -140,6 +140,8 @@ describe('HealthController', () => {
       laterSteps: [],
       instruction: undefined,
       isWatching: false,
+      isStopping: false,
+      resumeLabel: undefined,
       evidence: [],
       followUp: undefined,
     };

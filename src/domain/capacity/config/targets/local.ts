@@ -1,4 +1,4 @@
-import { formatServerLine } from '../../../common/serverLine';
+import { formatServerLine, type ServerLine } from '../../../common/serverLine';
 import type { PlanFacts } from '../../report/plan';
 import { block } from '../common/blocks';
 import type { ConfigFile } from '../common/file';
@@ -32,15 +32,11 @@ export const localPorts = (at: number): LocalPorts => ({
 
 export const LOOPBACK = '127.0.0.1';
 
-const LOCAL_MARK = 'To try the plan on this machine, start the server in this folder.';
-
 /** The comments at the top of a local server's `zoo.cfg`. */
-export const LOCAL_HEADER = [
-  `${LOCAL_MARK} If only some servers have data,`,
+const LOCAL_HEADER = [
+  'To try the plan on this machine, start the server in this folder. If only some servers have data,',
   'first start just a majority that includes them: a majority of empty servers would discard the data.',
 ];
-
-export const isLocalZooCfg = (text: string): boolean => text.includes(LOCAL_MARK);
 
 export interface LocalOptions {
   readonly planFile: string;
@@ -106,14 +102,27 @@ function ownKeys(ports: LocalPorts, isAlone: boolean): ConfigKey[] {
 function member({ id, line, zone }: PlannedServer, ports: LocalPorts): ConfigKey {
   return {
     key: `server.${id}`,
-    value: formatServerLine({
-      host: LOOPBACK,
-      quorumPort: ports.quorum,
-      electionPort: ports.election,
-      role: line.role,
-      clientHost: LOOPBACK,
-      clientPort: ports.client,
-    }),
+    value: formatServerLine({ ...localLine(id, ports), role: line.role }),
     reason: `represents ${line.host} in zone ${zone}`,
   };
 }
+
+/** Returns the line of a local voter. */
+export const localLine = (id: number, ports = localPorts(id - 1)): ServerLine => ({
+  host: LOOPBACK,
+  quorumPort: ports.quorum,
+  electionPort: ports.election,
+  role: 'participant',
+  clientHost: LOOPBACK,
+  clientPort: ports.client,
+});
+
+/** Replaces the `server.N` lines of a `zoo.cfg`, and drops the generated comments about them. */
+export function withServerLines(zooCfg: string, lines: readonly string[]): string {
+  const rest = zooCfg.replace(/^(?:# \[plan\] .*\r?\n)?[ \t]*server\..*[\r\n]*/gm, '');
+  return [rest.trimEnd(), '', ...lines, ''].join('\n');
+}
+
+/** Turns a local member's `zoo.cfg` into that of server `id`, apart from its `server.N` lines. */
+export const withAdminPort = (zooCfg: string, id: number): string =>
+  zooCfg.replace(/^[ \t]*admin\.serverPort\b.*/gm, `admin.serverPort=${localPorts(id - 1).admin}`);

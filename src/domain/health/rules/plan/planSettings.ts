@@ -22,7 +22,7 @@ export interface PlanObservations extends ServerObservations {
 }
 
 /** A value that is not as planned. */
-interface Difference extends Pick<RuleFinding, 'servers' | 'planFix'> {
+interface Difference extends Pick<RuleFinding, 'servers' | 'planFix' | 'operation'> {
   /** Such as `tickTime is 500 on server 1, but 2000 in the plan`. */
   readonly text: string;
   /** Why the plan needs more. Undefined if the live value is enough. */
@@ -34,7 +34,7 @@ interface Difference extends Pick<RuleFinding, 'servers' | 'planFix'> {
 /** Reports servers that have less than the plan needs. */
 export function ensembleTooSmall(observations: PlanObservations): RuleOutcome[] {
   const findings = findDifferences(observations).flatMap(
-    ({ text, shortfall, line, servers, planFix }): RuleFinding[] =>
+    ({ text, shortfall, line, servers, planFix, operation }): RuleFinding[] =>
       shortfall === undefined
         ? []
         : [
@@ -46,6 +46,7 @@ export function ensembleTooSmall(observations: PlanObservations): RuleOutcome[] 
               remedy: [{ text: l10n.t('Change the servers or the plan.'), command: line }],
               servers,
               planFix,
+              ...(operation && { operation }),
             },
           ],
   );
@@ -81,6 +82,7 @@ export function planDiffers(observations: PlanObservations): RuleOutcome[] {
       remedy: [l10n.t('Change the servers or the plan.')],
       servers: [...new Set(group.flatMap(({ servers = [] }) => servers))],
       planFix: first.planFix,
+      ...(first.operation && { operation: first.operation }),
     };
   });
   return [...findings, ...findSettingGaps(observations)];
@@ -103,16 +105,28 @@ const findDifferences = (observations: PlanObservations): Difference[] => [
   ...compareFsync(observations),
 ];
 
-function compareMembers({ samples, facts }: PlanObservations): Difference[] {
+/** Compares the numbers of voters and observers. Empty if they match or are unknown. */
+export function compareMembers({
+  samples,
+  facts,
+}: Pick<PlanObservations, 'samples' | 'facts'>): Difference[] {
   const sample = samples.at(-1);
   if (!sample || !(sample.configured ?? hasAllMembers(sample))) return [];
   const planned = facts.computed.shape.shape;
   const { voters, observers } = modelEnsemble(sample);
+  // No rollout turns a single server into an ensemble, or the reverse.
+  const canResize = Math.min(voters, planned.voters) > 1;
   const compare = (title: string, actual: number, wanted: number): Difference[] => {
     if (actual === wanted) return [];
     const text = l10n.t('{0}: {1} configured, {2} planned', title, actual, wanted);
     const shortfall = l10n.t("The plan's load and availability goal need them.");
-    return [{ text, shortfall: actual < wanted ? shortfall : undefined }];
+    return [
+      {
+        text,
+        shortfall: actual < wanted ? shortfall : undefined,
+        ...(canResize && { operation: 'changeMembers' }),
+      },
+    ];
   };
   const planFix = { field: 'ensemble.voters', value: voters, from: 'members of the ensemble' };
   return [

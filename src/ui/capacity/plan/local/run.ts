@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { mkdtemp, rename } from 'node:fs/promises';
 import { join, relative, sep } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
@@ -5,9 +7,11 @@ import * as vscode from 'vscode';
 import { UserError } from '../../../../base/userError';
 import { planName } from '../../../../domain/capacity/config/common/names';
 import { configChanges } from '../../../../domain/capacity/config/configChanges';
+import { withAdminPort, withServerLines } from '../../../../domain/capacity/config/targets/local';
 import { planFacts } from '../../../../domain/capacity/report/plan';
 import { inEnglish } from '../../../../domain/common/language';
 import { isProblems, joinMessages } from '../../../../domain/common/problem';
+import { formatLines } from '../../../../domain/operations/rollout/members';
 import {
   type ConnectionProfile,
   idFromName,
@@ -18,6 +22,8 @@ import {
 } from '../../../../services/capacity/local/programs';
 import { queryLocalStatus } from '../../../../services/capacity/local/serverStatus';
 import type { RolloutDriver } from '../../../../services/operations/rollout/driver';
+import type { Resize } from '../../../../services/operations/rollout/resize';
+import { formatHost } from '../../../../zk/api/connectString';
 import { Commands, PlanCommands } from '../../../shared/host/contributions';
 import { withProgressNotification } from '../../../shared/prompts/progress';
 import type { Services } from '../../../shared/services';
@@ -48,8 +54,8 @@ export async function runLocalEnsemble(
   const folders = own ? [own] : (workspace.workspaceFolders ?? []);
   const local = folders.filter(({ uri }) => uri.scheme === 'file');
   const written = own?.uri.scheme === 'file' && plan ? await writeLocalFiles(plan, own) : undefined;
-  const findAll = async () => (await Promise.all(local.map(findSetups))).flat();
-  const setups = (await findAll()).filter(({ folder }) => !written || folder === written.fsPath);
+  const found = (await Promise.all(local.map(findSetups))).flat();
+  const setups = found.filter(({ folder }) => !written || folder === written.fsPath);
   if (setups.length === 0) {
     ui.notify({
       severity: 'warning',
@@ -78,22 +84,22 @@ export async function runLocalEnsemble(
   });
   const [first] = launches;
   if (!first) return;
-  const folder = first.process.ensemble;
-  const publish = async (servers: readonly LocalServer[]) => {
-    const connectString = localConnectString(servers);
-    const connectionId = await ensureProfile(connections, connectString);
+  const publish = async (connectString: string): Promise<string> => {
+    const id = await ensureProfile(connections, connectString);
     const driver = localDriver(first);
-    rollouts.ownServers.set(connectionId, { connectString, driver, folder, afterApply });
-    return { connectionId, connectString };
+    rollouts.ownServers.set(id, { connectString, driver, plan: plan?.toString(), afterResize });
+    return id;
   };
-  const afterApply = async (): Promise<void> => {
-    const now = (await findAll()).find((setup) => setup.folder === folder);
-    if (!now || isProblems(now.servers)) return;
+  const afterResize = async ({ change, clientAddresses }: Resize): Promise<void> => {
+    // The next start reads the members from the first folder, which may be a removed server's.
+    for (const id of change.removed.keys())
+      await writeLines(join(first.process.ensemble, `server.${id}`), formatLines(change.members));
     // A new connect string closes the connection.
-    const { connectionId } = await publish(now.servers);
+    const connectionId = await publish(clientAddresses.map(formatHost).join());
     await vscode.commands.executeCommand(Commands.connectionConnect, { connectionId });
   };
-  const { connectionId, connectString } = await publish(launches.map(({ server }) => server));
+  const connectString = localConnectString(launches.map(({ server }) => server));
+  const connectionId = await publish(connectString);
   ui.notify({
     severity: 'info',
     message: l10n.t('The ensemble is serving at {0}.', connectString),
@@ -193,22 +199,41 @@ function localDriver(first: ServerLaunch): RolloutDriver {
         await task?.end();
         return;
       }
-      if (change?.zooCfg !== undefined) await install(folder, id, change.zooCfg);
+      if (change?.isFirstStart) {
+        const member = running(ensemble).find((other) => other.folder !== folder) ?? first.server;
+        await write(folder, 'zoo.cfg', withAdminPort(await readZooCfg(member.folder), id));
+        await write(folder, 'data/myid', `${id}\n`);
+      }
+      if (change?.lines.length) await writeLines(folder, change.lines);
       // The files may have changed since the ensemble was started.
       const server = await loadServer(join(folder, 'zoo.cfg'));
       if (isProblems(server)) throw new UserError(joinMessages(server));
       await task?.end();
+      if (change?.isFirstStart) await moveDataAside(server);
       const { process } = toLaunch(server, ensemble, first.installation);
       await Promise.race([rejectOnExit(process, { run }), setTimeout(EARLY_EXIT_MS)]);
     },
   };
 }
 
-/** Writes a step's files to a server's folder. */
-async function install(folder: string, id: number, zooCfg: string): Promise<void> {
+/** A former member must join empty. Its data keeps the name `version-2`, which git ignores. */
+async function moveDataAside({ folder, dataDirs }: LocalServer): Promise<void> {
+  for (const path of dataDirs) {
+    const data = join(folder, path, 'version-2');
+    if (existsSync(data))
+      await rename(data, join(await mkdtemp(join(folder, path, 'old-')), 'version-2'));
+  }
+}
+
+const readZooCfg = async (folder: string): Promise<string> =>
+  (await vscode.workspace.openTextDocument(join(folder, 'zoo.cfg'))).getText();
+
+const writeLines = async (folder: string, lines: readonly string[]): Promise<void> =>
+  write(folder, 'zoo.cfg', withServerLines(await readZooCfg(folder), lines));
+
+async function write(folder: string, name: string, text: string): Promise<void> {
   const root = vscode.workspace.getWorkspaceFolder(vscode.Uri.file(folder));
   if (!root) throw new UserError(l10n.t('{0} could not be written.', folder));
   const base = relative(root.uri.fsPath, folder).split(sep).join('/');
-  for (const [name, text] of Object.entries({ 'zoo.cfg': zooCfg, 'data/myid': `${id}\n` }))
-    await new WorkspaceFolder(root).write(`${base}/${name}`, text);
+  await new WorkspaceFolder(root).write(`${base}/${name}`, text);
 }

@@ -2,6 +2,12 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { UserError } from '../../../../base/userError';
 import { modelPage } from '../../../../domain/capacity/modelPages';
+import { parsePlan } from '../../../../domain/capacity/plan/document';
+import { planFacts } from '../../../../domain/capacity/report/plan';
+import { isProblems } from '../../../../domain/common/problem';
+import type { EnsembleSample } from '../../../../domain/health/monitoring/ensembleSample';
+import { compareMembers } from '../../../../domain/health/rules/plan/planSettings';
+import { displayName } from '../../../../domain/znodes/displayName';
 import type { FromReportPage, ReportAction, ReportSnapshot } from '../../../../protocol/report';
 import { reportError } from '../../../shared/host/commands';
 import { Commands, PlanCommands } from '../../../shared/host/contributions';
@@ -11,7 +17,7 @@ import type { Services } from '../../../shared/services';
 
 const ACTIONS: Readonly<Record<ReportAction, string>> = {
   writeConfig: PlanCommands.writeConfig,
-  apply: PlanCommands.apply,
+  changeMembers: Commands.ensembleChangeMembers,
   startLocal: PlanCommands.startLocal,
   loadTest: PlanCommands.loadTest,
   check: Commands.healthShow,
@@ -22,11 +28,13 @@ const ACTIONS: Readonly<Record<ReportAction, string>> = {
 export class PlanEditor {
   private readonly host: WebviewHost<ReportSnapshot, FromReportPage>;
   private edits = Promise.resolve();
+  /** The open connection that has this plan. */
+  private ensemble: { connectionId: string; sample: EnsembleSample } | undefined;
 
   constructor(
     private readonly document: vscode.TextDocument,
     panel: vscode.WebviewPanel,
-    private readonly context: Pick<Services, 'log' | 'extensionUri'>,
+    private readonly context: Services,
   ) {
     this.host = new WebviewHost(panel, context, {
       page: 'plan',
@@ -38,6 +46,38 @@ export class PlanEditor {
         if (event.document === document && event.contentChanges.length > 0) this.post();
       }),
     );
+    // A sample that fails only costs the offer.
+    const look = () => void (panel.visible && this.readEnsemble().catch(() => {}));
+    this.host.own(panel.onDidChangeViewState(look));
+    this.host.own(context.sessions.onDidChange(look));
+    this.host.own(context.plans.onDidChange(look));
+    look();
+  }
+
+  private async readEnsemble(): Promise<void> {
+    const { sessions, samplers, plans, rollouts } = this.context;
+    const uri = this.document.uri.toString();
+    const session = sessions
+      .all()
+      .find(({ id }) => (plans.get(id) ?? rollouts.ownServers.get(id)?.plan) === uri);
+    const sampler = session && (await samplers.get()).of(session.id);
+    // A sample from before the session connected has no member list.
+    await sampler?.wake();
+    const reading = await sampler?.sampleNow();
+    const before = this.describeSize();
+    this.ensemble = session && reading && { connectionId: session.id, sample: reading.sample };
+    // A snapshot would end the preview of an input that is being dragged.
+    if (this.describeSize() !== before) this.post();
+  }
+
+  private describeSize(): string | undefined {
+    if (!this.ensemble) return undefined;
+    const { connectionId, sample } = this.ensemble;
+    const plan = parsePlan(this.document.getText());
+    const facts = isProblems(plan) ? plan : planFacts(plan.input);
+    const [difference] = isProblems(facts) ? [] : compareMembers({ samples: [sample], facts });
+    const { name = connectionId } = this.context.connections.find(connectionId) ?? {};
+    return difference?.operation && `${displayName(name)} · ${l10n.t('{0}.', difference.text)}`;
   }
 
   /** Runs tasks in order, so that each edit sees the document as the previous one left it. */
@@ -56,7 +96,12 @@ export class PlanEditor {
       case 'run':
         // Don't await: the command may prompt and measure for minutes, and the page must stay
         // responsive.
-        return void vscode.commands.executeCommand(ACTIONS[message.action], this.document.uri);
+        return void vscode.commands.executeCommand(
+          ACTIONS[message.action],
+          message.action === 'changeMembers'
+            ? { connectionId: this.ensemble?.connectionId }
+            : this.document.uri,
+        );
       case 'setInputs':
         return this.apply(createInputEdit(this.document, message.changes));
     }
@@ -86,6 +131,10 @@ export class PlanEditor {
 
   private post(): void {
     if (!this.host.isReady) return;
-    this.host.post({ type: 'snapshot', text: this.document.getText() });
+    this.host.post({
+      type: 'snapshot',
+      text: this.document.getText(),
+      sizeDifference: this.describeSize(),
+    });
   }
 }

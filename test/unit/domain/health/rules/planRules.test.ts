@@ -70,6 +70,12 @@ describe('the plan rules', () => {
     });
   });
 
+  it('offer to change the members only where the size differs', () => {
+    const [size] = withSettings({}, {}, planFor(LOAD, { voters: 5 })).findings;
+    expect(size?.operation).toBe('changeMembers');
+    expect(withSettings({ maxClientCnxns: 20 }).findings[0]).not.toHaveProperty('operation');
+  });
+
   it('warn when the load doubles, with the measured value for the plan', () => {
     expect(checkPlan(PLAN, observeThree(6, writing(600))).findings).toMatchObject([
       {

@@ -1,31 +1,25 @@
+import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { planServers } from '../../../../../src/domain/capacity/config/common/servers';
 import {
-  isLocalZooCfg,
-  localEnsemble,
+  localLine,
+  withAdminPort,
+  withServerLines,
 } from '../../../../../src/domain/capacity/config/targets/local';
-import { parsePlan } from '../../../../../src/domain/capacity/plan/document';
-import { planFacts } from '../../../../../src/domain/capacity/report/plan';
-import { isProblems } from '../../../../../src/domain/common/problem';
-import { buildLocalZooCfg } from '../../../../../src/domain/operations/apply/localZooCfg';
-import { collectLines } from '../../../../../src/domain/operations/apply/members';
-import { listEntries } from '../../../../../src/domain/operations/apply/settings';
+import { formatLines } from '../../../../../src/domain/operations/rollout/members';
 import { parseLocalServer } from '../../../../../src/ui/capacity/plan/local/setup';
 
-it('keeps a local server on loopback, and recognizable, in a stage of a resize', () => {
-  const document = parsePlan(JSON.stringify({ version: 2, ensemble: { voters: 5 } }));
-  const facts = isProblems(document) ? document : planFacts(document.input);
-  if (isProblems(facts)) throw new Error(facts[0]?.message);
-  const planFile = 'zk.zkplan.json';
-  const zooCfg =
-    localEnsemble(facts, planServers(facts, new Map()), { planFile }).find(
-      ({ path }) => path === 'local/server.4/zoo.cfg',
-    )?.text ?? '';
-  const list = new Map([...collectLines(listEntries(zooCfg))].slice(0, 4));
-  const { text } = buildLocalZooCfg(facts, zooCfg, list, planFile);
-  expect(isLocalZooCfg(text)).toBe(true);
+it('gives a new local server a member’s settings, and ports of its own', () => {
+  const member = `${readFileSync('test/fixtures/config/cache/local/server.1/zoo.cfg', 'utf8')}snapCount=7\n`;
+  const lines = formatLines(new Map([1, 2, 4].map((id) => [id, localLine(id)])));
+  const text = withServerLines(withAdminPort(member, 4), lines);
+  expect(text.split('\n').filter((line) => !member.includes(line))).toEqual([
+    'admin.serverPort=18084',
+    lines[2],
+  ]);
+  expect(text).toContain('\nsnapCount=7\n');
+  expect(withServerLines(text, lines)).toBe(text);
   expect(parseLocalServer(text, '/w/local/server.4', '4')).toMatchObject({
     port: 21_814,
-    members: { length: 4 },
+    members: { length: 3 },
   });
 });

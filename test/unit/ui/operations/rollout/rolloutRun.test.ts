@@ -1,5 +1,7 @@
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 import { silentLogger } from '../../../../../src/base/logger';
+import type { RolloutOutcome } from '../../../../../src/domain/operations/rollout/progress';
+import type { RolloutOptions } from '../../../../../src/services/operations/rollout/options';
 import { RolloutRun } from '../../../../../src/ui/operations/rollout/rolloutRun';
 import { Rollouts } from '../../../../../src/ui/shared/rollouts';
 import { ScriptedUser } from '../../../../fakes/scriptedUser';
@@ -14,60 +16,83 @@ vi.mock('vscode', () => ({
   StatusBarAlignment: {},
   window: { createStatusBarItem: () => ({ show() {}, dispose() {} }), tabGroups: { all: [] } },
 }));
-vi.mock('../../../../../src/services/operations/rollout/rollout', () => ({
-  runRollout: () =>
-    Promise.resolve({
-      ending: 'done',
-      rows: [],
-      remaining: [],
-      finished: 0,
-      carriedOut: 0,
-      explanation: [],
-    }),
-}));
+const runRollout = vi.hoisted(() => vi.fn<(options: RolloutOptions) => Promise<object>>());
+vi.mock('../../../../../src/services/operations/rollout/rollout', () => ({ runRollout }));
 
-async function completeRollout() {
+async function completeRollout(outcome: Partial<RolloutOutcome> = {}) {
+  runRollout.mockResolvedValue({
+    ending: 'done',
+    rows: [],
+    remaining: [],
+    finished: 0,
+    carriedOut: 0,
+    explanation: [],
+    ...outcome,
+  });
+  const resume = vi.fn(() => Promise.resolve());
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const [ui, rollouts] = [new ScriptedUser(), new Rollouts()];
+  const [ui, rollouts] = [new ScriptedUser('no'), new Rollouts()];
   const run = new RolloutRun(
     { ui, log: silentLogger, rollouts },
     {
       connectionId: 'local',
       name: 'Local',
-      isPlan: true,
-      isResizing: false,
+      isResize: false,
       preview: {
         rows: [],
         remaining: [],
         finished: 0,
         verdict: 'done',
         explanation: [],
-        warnings: [],
+        warnings: ['Server 5 is down.'],
+        missing: [],
         state: [],
       },
       pods: undefined,
-      resume: () => Promise.resolve(),
+      resume,
       afterwards: () => Promise.reject(new Error('disk full')),
       checkWritable() {},
     },
   );
   await run.start({ sampler: { sampleNow: () => Promise.resolve() } } as never, undefined);
-  return { run, ui, rollouts };
+  return { run, ui, rollouts, resume };
 }
 
-it('returns to Health after rebalancing, unless that was canceled', async () => {
+it('returns to Health before rebalancing', async () => {
   const { run, rollouts } = await completeRollout();
+  executeCommand.mockImplementationOnce(() => expect(rollouts.get('local')).toBeUndefined());
   await run.handle({ kind: 'rebalance' });
-  expect(rollouts.get('local')).toBe(run);
-  executeCommand.mockResolvedValueOnce(true);
-  await run.handle({ kind: 'rebalance' });
-  expect(rollouts.get('local')).toBeUndefined();
+  expect(executeCommand).toHaveBeenCalledOnce();
+});
+
+it('asks about a down voter only if the preview did not name it', async () => {
+  await completeRollout();
+  const { askConsent } = runRollout.mock.lastCall?.[0] ?? {};
+  expect(await askConsent?.('degraded', 'Server 5 is down.')).toBe(true);
+  expect(await askConsent?.('degraded', 'Server 4 is down.')).toBe(false);
+});
+
+it('offers to restart the rest, if any are left', async () => {
+  const { run, resume } = await completeRollout({ ending: 'canceled', restarted: [1], rest: [2] });
+  expect(run.view.resumeLabel).toBe('Restart the Rest…');
+  await run.handle({ kind: 'continue' });
+  expect(resume).toHaveBeenCalledWith([2]);
+  const last = await completeRollout({ ending: 'canceled', restarted: [1, 2], rest: [] });
+  expect(last.run.view.resumeLabel).toBeUndefined();
+});
+
+it('ends with each server’s versions', async () => {
+  const { run } = await completeRollout({
+    rows: [{ id: 1, label: '1', host: 'zk1', phase: 'done', text: '' }],
+    versions: [{ id: 1, label: '1', before: '3.8.0', after: '3.9.3' }],
+  });
+  expect(run.view.rows[0]?.version).toBe('3.8.0 → 3.9.3');
 });
 
 it('shows a complete rollout for two minutes, and keeps what is left to do', async () => {
   const { run, ui, rollouts } = await completeRollout();
-  expect(run.view).toMatchObject({ ending: 'done', title: 'Local: the plan is applied' });
+  expect(run.view).toMatchObject({ ending: 'done', title: 'Local: the restart is complete' });
   expect(run.view.explanation[0]).toContain('disk full');
   expect(rollouts.get('local')).toBe(run);
   vi.advanceTimersByTime(120_000);
