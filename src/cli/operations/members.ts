@@ -2,13 +2,13 @@ import * as l10n from '@vscode/l10n';
 import { UserError } from '../../base/userError';
 import { formatServerLine } from '../../domain/common/serverLine';
 import {
-  describeChange,
+  describeMemberChange,
   type MemberRequest,
   type NewServer,
   parseNewServer,
 } from '../../domain/operations/rollout/members';
 import { describeStatus } from '../../domain/operations/rollout/rolloutText';
-import { listMembers, prepareResize } from '../../services/operations/rollout/prepareResize';
+import { readMemberListing, prepareResize } from '../../services/operations/rollout/prepareResize';
 import { Writer } from '../../zk/api/writer';
 import { defineCommand, EXIT, type OptionValues, UsageError } from '../shared/command';
 import { CONFIRM_OPTION, confirmChange } from '../shared/confirmation';
@@ -115,7 +115,7 @@ function parseRequest(values: Values): MemberRequest | undefined {
 }
 
 async function list({ sampler }: RolloutContext, { json }: Values): Promise<number> {
-  const { members, warning } = await listMembers({ sampler });
+  const { members, warning } = await readMemberListing({ sampler });
   const rows = members.map(({ id, line, status }) => ({
     id,
     host: line.host,
@@ -155,7 +155,7 @@ async function change(
     );
     return EXIT.failed;
   }
-  const [changes, { notes }] = [describeChange(resize.change), resize];
+  const [changes, { notes }] = [describeMemberChange(resize.change), resize];
   if (!values.json) await write(`${[...changes, ...notes].join('\n')}\n\n`);
 
   const { removed, replaced } = resize.change;

@@ -349,11 +349,16 @@ function recover(state: RolloutState, target: RolloutGoal): NextStep {
   if (!current) return noQuorum;
   if (!stage) return tooDifferent();
   const list = stage.isMixed ? stageList(stage.voters, current, goal) : current;
+  // If a replacement wins the election, the servers that list its old address can't follow it.
+  const misled = runningVoters.find((each) => each.list?.some((member) => member.hasOldAddress));
+  const mayWin =
+    runningVoters.some(({ id }) => id === target.replaced) && holdQuorum(running, goal);
+  if (misled && mayWin && method === 'restarts') return run(misled, goal, 'recovery');
   const [elector] = runningVoters;
   if (elector && runningVoters.some((each) => canElect(state, each.list ?? []))) {
     return electing(elector.id);
   }
-  // A replacement changes no voters, so its lists are never what keeps servers from electing.
+  // A replacement may be empty, so it is never started without a leader.
   if ((method === 'reconfig' && stage.isMixed) || target.replaced !== undefined) return noQuorum;
   const voters = rest.filter(({ id }) => votesIn(list, id));
   // Prefer the running servers: the one that failed may never return.

@@ -73,8 +73,8 @@ export function mixedListsWarning(
   from: RolloutMembership,
   { membership, method }: RolloutGoal,
 ): string | undefined {
-  if (method === 'reconfig' || voterIds(from).join() === voterIds(membership).join())
-    return undefined;
+  const kept = voterIds(from.filter(({ hasOldAddress }) => !hasOldAddress));
+  if (method === 'reconfig' || kept.join() === voterIds(membership).join()) return undefined;
   return l10n.t(
     'While the servers’ lists differ, one failure can stop the ensemble even though most servers are running. If that happens, the rollout restores the quorum without asking again, and then stops.',
   );

@@ -191,6 +191,27 @@ describe('zkw members', { timeout: 600_000 }, () => {
     expect(site.server(1).isRunning).toBe(false);
   });
 
+  it('restores the quorum if the leader dies while a survivor still lists the replaced host', async () => {
+    const site = await startSite();
+    await site.server(3).kill();
+    await site.move(3, 4);
+    const leader = await site.leader();
+    const apply = site.apply('--replace', site.lineOf(3, 4), '--gone', '3');
+    site.hooks.before = () => site.requests.length === 2 && Promise.reject(new Error('no route'));
+    await run(site, apply, 1);
+    // With equal data, the highest ID wins: the new host, which the follower looks for elsewhere.
+    await site.server(leader).kill();
+    const output = await run(site, [
+      ...apply,
+      '--confirm',
+      site.server(1).connectString,
+      '--timeout',
+      '2',
+    ]);
+    expect(output).toContain(`Restart server ${3 - leader} to restore the quorum`);
+    expect(await site.server(leader).mode(5_000)).toBe('follower');
+  });
+
   it('refuses reconfig without the rights, before it starts a server', async () => {
     const site = await startSite({ reconfig: true });
     const apply = site.apply(...site.add(4, 5));

@@ -80,7 +80,7 @@ test.each([1, 2])(
     else child.kill('SIGINT');
     expect([(await closed)[0], acted()]).toEqual([1, [first.id]]);
     expect(output).toContain(
-      presses === 1 ? `Servers restarted: ${first.id}.` : 'Check 127.0.0.1 before',
+      presses === 1 ? `Restarted so far: server ${first.id}.` : 'Check 127.0.0.1 before',
     );
     const rest = [...(presses === 1 ? [] : [first]), second, leader].map(({ id }) => id);
     expect(output).toContain(`${ensemble.connectString} ${rest.join(' ')} --apply`);

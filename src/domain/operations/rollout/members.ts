@@ -37,7 +37,7 @@ export interface MemberRequest {
 }
 
 /** A request, resolved against the servers' lists. It is the same at every point of a resize. */
-export interface MemberChange {
+export interface ResolvedChange {
   /** The members to end with. */
   readonly members: ServerLines;
   readonly added: ServerLines;
@@ -89,7 +89,7 @@ export function resolveChange(
   { add = [], remove = [], replace, gone = [] }: MemberRequest,
   live: ServerLines,
   earlier: ServerLines,
-): MemberChange {
+): ResolvedChange {
   const known = new Map([...earlier, ...live]);
   const added = new Map<number, ServerLine>();
   for (const server of add) {
@@ -183,7 +183,7 @@ function placeServer(
 }
 
 /** The servers that a change adds, removes or replaces. */
-export const listNamed = ({ added, removed, replaced }: MemberChange): number[] =>
+export const listNamed = ({ added, removed, replaced }: ResolvedChange): number[] =>
   [...added.keys(), ...removed.keys(), replaced ?? []].flat();
 
 /** Says where the lists differ from these members, apart from the `named` servers. */
@@ -211,7 +211,7 @@ export function findUnexplained(
 /** Returns the list of server `owner` as the planner sees it. */
 export const toMembership = (
   list: ServerLines,
-  { members, replaced }: MemberChange,
+  { members, replaced }: ResolvedChange,
   owner?: number,
 ): RolloutMembership =>
   [...list].map(([id, line]) => ({
@@ -238,7 +238,12 @@ export function withOwnAddress(id: number, list: ServerLines, lists: ServerLists
 }
 
 /** Describes a change, one server per line: `+ server.4=zk4:2888:3888:participant`. */
-export const describeChange = ({ members, added, removed, replaced }: MemberChange): string[] => [
+export const describeMemberChange = ({
+  members,
+  added,
+  removed,
+  replaced,
+}: ResolvedChange): string[] => [
   ...formatLines(added).map((line) => `+ ${line}`),
   ...formatLines(removed).map((line) => `- ${line}`),
   ...formatLines(new Map([...members].filter(([id]) => id === replaced))).map(

@@ -79,7 +79,7 @@ export const describeHung = (state: RolloutState, goal: RolloutGoal): string[] =
     );
 
 /** Names the servers that a rollout leaves alone. Empty if there are none. */
-export function describeSkipped({ skipped = [] }: RolloutGoal, isResize: boolean): string[] {
+export function describeLeftOut({ skipped = [] }: RolloutGoal, isResize: boolean): string[] {
   if (skipped.length === 0) return [];
   return [
     isResize

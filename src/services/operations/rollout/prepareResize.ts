@@ -47,7 +47,7 @@ export interface MemberListing {
  * Lists the members and how they are doing.
  * @throws UserError if the servers don't say who their members are
  */
-export async function listMembers(options: ResizeOptions): Promise<MemberListing> {
+export async function readMemberListing(options: ResizeOptions): Promise<MemberListing> {
   const { observer, live } = await survey(options);
   // A follower counts as in sync only once it has everything from the sample before.
   await observer.look(false);

@@ -8,7 +8,7 @@ import {
   describeDegraded,
   describeHung,
   describeRisks,
-  describeSkipped,
+  describeLeftOut,
   listMissing,
 } from '../../../domain/operations/rollout/rolloutText';
 import { mixedListsWarning } from '../../../domain/rollout/stages';
@@ -38,7 +38,7 @@ export async function previewRollout(
   const degraded = describeDegraded(goal, remaining);
   const warnings = [
     degraded,
-    remaining.length > 0 && degraded.length === 0 ? describeSkipped(goal, isResize) : [],
+    remaining.length > 0 && degraded.length === 0 ? describeLeftOut(goal, isResize) : [],
     describeHung(state, goal),
     describeRisks(remaining),
     mixedListsWarning(from, goal) ?? [],

@@ -4,7 +4,7 @@ import { UserError } from '../../../base/userError';
 import { formatServerLine } from '../../../domain/common/serverLine';
 import {
   haveSameAddress,
-  type MemberChange,
+  type ResolvedChange,
   type ServerLines,
 } from '../../../domain/operations/rollout/members';
 import type { ZPath } from '../../../domain/znodes/path';
@@ -25,7 +25,7 @@ const describeMissingRights = (): string =>
  */
 export async function checkReconfig(
   writer: Writer,
-  { members }: MemberChange,
+  { members }: ResolvedChange,
   live: ServerLines,
 ): Promise<void> {
   // Servers don't say who their superuser is, so this tries a write whose version no znode has. The

@@ -7,7 +7,7 @@ import {
   formatLines,
   haveSameAddress,
   listNamed,
-  type MemberChange,
+  type ResolvedChange,
   type ServerLines,
   toMembership,
   withOwnAddress,
@@ -30,7 +30,7 @@ import type { SavedLists, SavedListsFile } from './savedLists';
 interface ResizeParts {
   readonly sampler: EnsembleSampler;
   readonly writer: Writer | undefined;
-  readonly change: MemberChange;
+  readonly change: ResolvedChange;
   readonly gone: readonly number[];
   readonly saved: SavedLists;
   readonly file: SavedListsFile;
@@ -38,7 +38,7 @@ interface ResizeParts {
 
 /** A change of members as the goal of a rollout. It turns the planner's lists into `server.N` lines. */
 export class Resize {
-  readonly change: MemberChange;
+  readonly change: ResolvedChange;
   readonly goal: RolloutGoal;
   /** The servers that join, leave or are replaced. */
   readonly named: readonly number[];

@@ -16,7 +16,7 @@ import {
   describeEnsembleState,
   describeHung,
   describeRisks,
-  describeSkipped,
+  describeLeftOut,
   describeStatus,
   describeWayOut,
 } from '../../../domain/operations/rollout/rolloutText';
@@ -192,7 +192,7 @@ class Rollout {
       return {
         ...outcome,
         ending,
-        explanation: [...describeSkipped(goal, !!resize), ...describeHung(state, goal)],
+        explanation: [...describeLeftOut(goal, !!resize), ...describeHung(state, goal)],
       };
     }
     if (taken.length === 0)
@@ -221,12 +221,11 @@ class Rollout {
     const rest = resize ? [] : [...new Set(unfinished)];
     const restarted = outcome.restarted.filter((id) => !rest.includes(id));
     const labels = restarted.map((id) => observer.labelOf(id)).join(', ');
-    if (resize)
-      explanation.push(l10n.t('To continue, repeat the same change. To go back, reverse it.'));
+    if (resize) explanation.push(l10n.t('To continue, repeat the same change.'));
     else if (labels)
       explanation.push(
         l10n.t(
-          'Servers restarted: {0}. If you change their files again, restart all servers.',
+          'Restarted so far: server {0}. If you change the files again, restart all servers.',
           labels,
         ),
       );

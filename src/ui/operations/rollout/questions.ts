@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
-import type { MemberChange } from '../../../domain/operations/rollout/members';
+import type { ResolvedChange } from '../../../domain/operations/rollout/members';
 import type { RolloutPreview, RolloutRow } from '../../../domain/operations/rollout/progress';
 import type { RolloutStep } from '../../../domain/rollout/state';
 import { describeStep } from '../../../domain/rollout/steps';
@@ -141,7 +141,7 @@ export const joinPreview = (paragraphs: readonly (readonly string[])[]): string 
  */
 export async function confirmDepartures(
   ui: Prompter,
-  { removed, replaced }: MemberChange,
+  { removed, replaced }: ResolvedChange,
   gone: readonly number[],
 ): Promise<void> {
   const leaving = [...removed].filter(([id]) => !gone.includes(id));

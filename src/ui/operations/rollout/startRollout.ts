@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import {
-  describeChange,
+  describeMemberChange,
   formatLines,
   type MemberRequest,
 } from '../../../domain/operations/rollout/members';
@@ -9,7 +9,10 @@ import type { RolloutPreview } from '../../../domain/operations/rollout/progress
 import { displayName } from '../../../domain/znodes/displayName';
 import { commandDriver } from '../../../services/operations/rollout/commandDriver';
 import { KubectlDriver } from '../../../services/operations/rollout/kubectlDriver';
-import { listMembers, prepareResize } from '../../../services/operations/rollout/prepareResize';
+import {
+  readMemberListing,
+  prepareResize,
+} from '../../../services/operations/rollout/prepareResize';
 import { previewRollout } from '../../../services/operations/rollout/preview';
 import type { Resize } from '../../../services/operations/rollout/resize';
 import { listWays } from '../../../services/operations/rollout/ways';
@@ -73,7 +76,7 @@ export async function startRollout(services: Services, choices: RolloutChoices):
     ui.progress({ title, message: l10n.t('Checking the servers') }, task);
   const registered = rollouts.ownServers.get(connectionId);
   const own = registered?.connectString === sampler.route.connectString ? registered : undefined;
-  const readMembers = () => check((signal) => listMembers({ sampler, signal }));
+  const readMembers = () => check((signal) => readMemberListing({ sampler, signal }));
   const request = isResize
     ? (choices.request ?? (await askChange(ui, title, await readMembers(), !!own)))
     : undefined;
@@ -115,7 +118,9 @@ export async function startRollout(services: Services, choices: RolloutChoices):
   const paragraphs = [
     [l10n.t('Connection: {0}', formatTargetName(profile))],
     // Without the default role, most lines fit in the dialog.
-    resize ? describeChange(resize.change).map((line) => line.replace(':participant', '')) : [],
+    resize
+      ? describeMemberChange(resize.change).map((line) => line.replace(':participant', ''))
+      : [],
     gone.length > 0 ? [l10n.t('Server {0} must never start again.', gone.join(', '))] : [],
     isPossible ? listPreviewSteps(preview, isResize) : [],
     way?.command !== undefined ? [l10n.t('Runs: {0}', way.command)] : [],

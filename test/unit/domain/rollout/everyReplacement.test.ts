@@ -8,6 +8,7 @@ import {
   findHazard,
   type List,
   observe,
+  seesQuorum,
   settle,
   toList,
   toMembership,
@@ -36,6 +37,23 @@ const see = ({ ensemble, outdated }: Run, replaced: number): RolloutState =>
     ),
   }));
 
+/** Like `settle`, but a server that lists the dead host can vote for the new one, and not follow it. */
+const settleAt = (
+  ensemble: Ensemble,
+  outdated: readonly number[],
+  replaced: number | undefined,
+): Ensemble[] =>
+  settle(ensemble).map(({ servers, leader }) => {
+    const winner = servers.find(({ id }) => id === leader && id === replaced);
+    if (!winner) return { servers, leader };
+    const group = servers.filter(({ id, isAttached }) => isAttached && !outdated.includes(id));
+    const leads = seesQuorum(winner, group);
+    return {
+      leader: leads ? leader : 0,
+      servers: servers.map((each) => ({ ...each, isAttached: leads && group.includes(each) })),
+    };
+  });
+
 /** Returns the states after a step, and checks that it is safe. */
 function carryOut(
   run: Run,
@@ -45,30 +63,36 @@ function carryOut(
 ): Run[] {
   const { ensemble, outdated, hasFailed } = run;
   if (step.action === 'stop') throw new Error('A replacement stops no server.');
-  expect([toList(step.list, list.length), step.consent]).toEqual([list, undefined]);
+  expect([toList(step.list, list.length), step.consent]).toEqual([
+    list,
+    ensemble.leader ? undefined : 'recovery',
+  ]);
   const voters = ensemble.servers.filter(({ id }) => list[id - 1] === 'v' && id !== replaced);
   if (step.id === replaced) expect(voters.every(({ isAttached }) => isAttached)).toBe(true);
-  else expect(ensemble.servers.find(({ id }) => id === replaced)?.isAttached).toBe(true);
+  else expect(ensemble.servers.find(({ id }) => id === replaced)?.hasData).toBe(true);
   if (step.action === 'reconfig') return [{ ...run, outdated: [] }];
   // ZooKeeper would hand the new server a list with the dead host as its own address.
   if (method === 'reconfig') expect(outdated).toEqual([]);
-  const during = settle(change(ensemble, step.id, DOWN));
-  expect(during.map(({ leader }) => leader)).not.toContain(0);
+  const during = settleAt(change(ensemble, step.id, DOWN), outdated, replaced);
+  const rest = outdated.filter((id) => id !== step.id);
+  if (ensemble.leader) expect(during.map(({ leader }) => leader)).not.toContain(0);
   return during
-    .flatMap((each) => settle(change(each, step.id, { isUp: true, list })))
+    .flatMap((each) => settleAt(change(each, step.id, { isUp: true, list }), rest, replaced))
     .map((each) => ({
       ensemble: each,
-      outdated: outdated.filter((id) => id !== step.id),
+      outdated: rest,
       hasFailed,
       elections: hasFailed ? 0 : run.elections + Number(step.id === ensemble.leader),
     }));
 }
 
 /** Any one server may crash at any point, and return. */
-const surprises = (run: Run): Run[] =>
+const surprises = (run: Run, replaced: number): Run[] =>
   run.ensemble.servers
     .filter(({ isUp, list }) => (run.hasFailed ? !isUp && list !== '' : isUp))
-    .flatMap(({ id, isUp }) => settle(change(run.ensemble, id, isUp ? DOWN : { isUp: true })))
+    .flatMap(({ id, isUp }) =>
+      settleAt(change(run.ensemble, id, isUp ? DOWN : { isUp: true }), run.outdated, replaced),
+    )
     .map((ensemble) => ({ ...run, ensemble, hasFailed: true }));
 
 /** Visits every reachable state, and returns the number of those in which the replacement is done. */
@@ -101,7 +125,7 @@ function explore(list: List, leader: number, replaced: number, method: RolloutGo
       ).toHaveLength(2);
     }
     const after = next.kind === 'step' ? carryOut(run, next.step, list, goal) : [];
-    for (const each of [...after, ...surprises(run)]) runs.add(JSON.stringify(each));
+    for (const each of [...after, ...surprises(run, replaced)]) runs.add(JSON.stringify(each));
   }
   return done;
 }

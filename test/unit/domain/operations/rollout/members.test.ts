@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import {
-  describeChange,
+  describeMemberChange,
   findUnexplained,
   formatLines,
   type MemberRequest,
@@ -58,7 +58,7 @@ describe('a change of members', () => {
 
   it('lets a new server listen on its own address if the members do', () => {
     const change = resolve(add('c'), list('a:1:2;a:3', 'b:1:2;b:3'));
-    expect(describeChange(change)).toEqual(['+ server.3=c:1:2:participant;c:3']);
+    expect(describeMemberChange(change)).toEqual(['+ server.3=c:1:2:participant;c:3']);
   });
 
   it('drops a gone server, even one that was to join', () => {
