@@ -185,6 +185,7 @@ function connectToPod(
         ...['kubectl', `--context=${context}`, `--namespace=${namespace}`, 'port-forward'],
         ...['--address=127.0.0.1', `pod/${pod}`, `:${podPort}`],
       ],
+      isDetached: true,
       // kubectl picks the port and prints it once it is bound, so no other program can get there first.
       waitForEndpoint: ({ stdout }) =>
         new Promise((done) => {

@@ -1,5 +1,7 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import type { Readable } from 'node:stream';
+import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
 import { UserError } from '../../base/userError';
 import type { PodNamespace } from '../../domain/znodes/connection/addressMap';
@@ -8,7 +10,7 @@ import { commandNotFoundError, findProgram, isCommandMissing } from './findProgr
 
 const CLIENT_PORT = 2181;
 const KUBECTL_TIMEOUT_MS = 30_000;
-const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
+const MAX_OUTPUT_CHARS = 64 * 1024 * 1024;
 const MAX_MESSAGE_CHARS = 2_000;
 const MAX_PODS = 50;
 const MAX_LOG_LINES = 10_000;
@@ -38,7 +40,8 @@ export async function readEnsembles(context: string): Promise<PodEnsemble[]> {
   const list = ['get', 'statefulsets', '--output=json', `--context=${context}`];
   const text = await kubectl(...list, '--all-namespaces').catch(() => kubectl(...list));
   const { items = [] } = JSON.parse(text) as { readonly items?: readonly StatefulSet[] };
-  return items.flatMap(({ metadata, spec }) => {
+  return items.flatMap((set) => {
+    const { metadata, spec } = set;
     const ports = spec.template.spec.containers.flatMap((container) => container.ports ?? []);
     const { containerPort: port } =
       ports.find(({ containerPort }) => containerPort === CLIENT_PORT) ??
@@ -47,15 +50,19 @@ export async function readEnsembles(context: string): Promise<PodEnsemble[]> {
     if (port === undefined) return [];
     const { name, namespace } = metadata;
     const domain = `${spec.serviceName}.${namespace}.svc.cluster.local`;
-    const hosts = Array.from({ length: Math.min(spec.replicas ?? 1, MAX_PODS) }, (_, pod) => ({
-      host: `${name}-${pod}.${domain}`,
-      port,
-    }));
+    const hosts = listPodNames(set).map((pod) => ({ host: `${pod}.${domain}`, port }));
     return [
       { context, namespace, name, connectString: formatConnectString({ hosts, chroot: '' }) },
     ];
   });
 }
+
+/** Returns the names of the pods that a StatefulSet should have, in order. */
+export const listPodNames = ({ metadata, spec }: StatefulSet): string[] =>
+  Array.from(
+    { length: Math.min(spec.replicas ?? 1, MAX_PODS) },
+    (_, at) => `${metadata.name}-${(spec.ordinals?.start ?? 0) + at}`,
+  );
 
 /**
  * Reads the end of a pod's log, preceded by that of its previous container, which says why it
@@ -65,12 +72,14 @@ export async function readPodLog(
   { context, namespace }: PodNamespace,
   pod: string,
   signal: AbortSignal,
+  container?: string,
 ): Promise<string> {
   const args = [
     'logs',
     `pod/${pod}`,
     `--context=${context}`,
     `--namespace=${namespace}`,
+    ...(container === undefined ? [] : [`--container=${container}`]),
     '--timestamps',
     `--tail=${MAX_LOG_LINES}`,
   ];
@@ -85,19 +94,44 @@ export async function readPodLog(
 }
 
 /** The StatefulSet fields that we read. The API server has already validated them. */
-interface StatefulSet {
-  readonly metadata: { readonly name: string; readonly namespace: string };
+export interface StatefulSet {
+  readonly metadata: ObjectMetadata;
   readonly spec: {
     readonly replicas?: number;
+    readonly ordinals?: { start?: number };
     readonly serviceName: string;
-    readonly template: {
-      readonly spec: {
-        readonly containers: readonly {
-          readonly ports?: readonly { readonly name?: string; readonly containerPort: number }[];
-        }[];
-      };
-    };
+    readonly podManagementPolicy: string;
+    readonly updateStrategy: { type: string };
+    readonly template: { spec: PodSpec };
+    readonly volumeClaimTemplates?: readonly { metadata: { name: string } }[];
   };
+  readonly status: { replicas: number; observedGeneration?: number; updateRevision?: string };
+}
+
+export interface ObjectMetadata {
+  readonly name: string;
+  readonly namespace: string;
+  readonly uid: string;
+  readonly generation?: number;
+  readonly deletionTimestamp?: string;
+  readonly labels?: Readonly<Record<string, string>>;
+  readonly ownerReferences?: readonly { uid: string }[];
+}
+
+export interface PodSpec {
+  readonly containers: readonly {
+    readonly name: string;
+    readonly command?: readonly string[];
+    readonly env?: readonly { name: string; value?: string }[];
+    readonly ports?: readonly { name?: string; containerPort: number }[];
+    readonly volumeMounts?: readonly {
+      name: string;
+      mountPath: string;
+      subPath?: string;
+      subPathExpr?: string;
+    }[];
+  }[];
+  readonly volumes?: readonly { name: string; persistentVolumeClaim?: { claimName: string } }[];
 }
 
 const kubectl = (...args: string[]): Promise<string> => runKubectl(args);
@@ -114,15 +148,13 @@ export async function runKubectlIn(
 ): Promise<string> {
   try {
     return await runKubectl(
-      [...args, `--context=${context}`, `--namespace=${namespace}`],
+      [`--context=${context}`, `--namespace=${namespace}`, ...args],
       signal,
       input,
     );
   } catch (error) {
     signal?.throwIfAborted();
-    const { stderr = '' } = error as { stderr?: string };
-    const reason = stderr.trim() || messageOf(error);
-    throw new UserError(`kubectl ${args[0]}: ${reason.slice(0, MAX_MESSAGE_CHARS)}`, {
+    throw new UserError(`kubectl ${args[0]}: ${messageOf(error).slice(0, MAX_MESSAGE_CHARS)}`, {
       cause: error,
     });
   }
@@ -133,13 +165,36 @@ async function runKubectl(
   signal?: AbortSignal,
   input?: string,
 ): Promise<string> {
-  const options = { timeout: KUBECTL_TIMEOUT_MS, maxBuffer: MAX_OUTPUT_BYTES, windowsHide: true };
+  // In the terminal's process group, it would die of a Ctrl+C that means "finish this step".
+  const options = { detached: process.platform !== 'win32', windowsHide: true, signal };
+  const child = spawn(await findProgram('kubectl'), args, options);
+  const timer = setTimeout(
+    () => child.stdout.destroy(new UserError(l10n.t('kubectl did not finish in time'))),
+    KUBECTL_TIMEOUT_MS,
+  );
   try {
-    const running = promisify(execFile)(await findProgram('kubectl'), args, { ...options, signal });
     // If kubectl exits without reading, its own message says why.
-    running.child.stdin?.on('error', () => {}).end(input);
-    return (await running).stdout;
+    child.stdin.on('error', () => {}).end(input);
+    const [stdout, stderr] = await Promise.all([
+      readOutput(child.stdout),
+      readOutput(child.stderr),
+      once(child, 'exit'),
+    ]);
+    if (child.exitCode === 0) return stdout;
+    throw new UserError(stderr.trim() || l10n.t('the process exited'));
   } catch (error) {
     throw isCommandMissing(error) ? commandNotFoundError('kubectl') : error;
+  } finally {
+    clearTimeout(timer);
+    if (child.pid !== undefined) child.kill();
   }
+}
+
+async function readOutput(stream: Readable): Promise<string> {
+  let text = '';
+  for await (const chunk of stream.setEncoding('utf8')) {
+    text += chunk as string;
+    if (text.length > MAX_OUTPUT_CHARS) throw new UserError(l10n.t('kubectl printed too much'));
+  }
+  return text;
 }

@@ -21,9 +21,10 @@ const DEBUG_LINE = /^debug\d: /;
  * A shell wrapper that runs `"$@"`. When its stdin closes, which happens even if this process is
  * killed, it stops the program and removes the folder `$0`, if any. Otherwise both would outlive
  * the extension host. The cleanup ignores TERM, which the wrapper sends once the program has exited.
+ * All of it ignores Ctrl+C, after which a command may still need the tunnel to finish its step.
  */
 const GUARD =
-  'exec 3<&0; "$@" </dev/null & p=$!; (trap "" HUP; cat <&3 >/dev/null; trap "" TERM; kill $p 2>/dev/null; [ -z "$0" ] || rm -rf -- "$0") & c=$!; wait $p; s=$?; kill $c 2>/dev/null; exit $s';
+  'trap "" INT; exec 3<&0; "$@" </dev/null & p=$!; (trap "" HUP; cat <&3 >/dev/null; trap "" TERM; kill $p 2>/dev/null; [ -z "$0" ] || rm -rf -- "$0") & c=$!; wait $p; s=$?; kill $c 2>/dev/null; exit $s';
 
 /** A program's output streams, which emit `line` events. */
 export type TunnelOutput = Readonly<Record<'stdout' | 'stderr', Interface>>;
@@ -31,6 +32,8 @@ export type TunnelOutput = Readonly<Record<'stdout' | 'stderr', Interface>>;
 /** One run of a tunnel program. */
 export interface TunnelLaunch {
   readonly command: readonly string[];
+  /** Keeps it away from the terminal, for a program that handles Ctrl+C even if it is ignored. */
+  readonly isDetached?: boolean;
   /** Created for this run, and deleted when it ends. */
   readonly temporaryFolder?: string;
   /**
@@ -101,12 +104,13 @@ class Tunnel {
 
   private async start(): Promise<NetConnectOpts> {
     const { name } = this.program;
-    const { command, temporaryFolder, waitForEndpoint } = await this.program.prepare();
+    const { command, isDetached, temporaryFolder, waitForEndpoint } = await this.program.prepare();
     const [program = '', ...args] =
       process.platform === 'win32'
         ? command
         : ['sh', '-c', GUARD, temporaryFolder ?? '', ...command];
-    const child = spawn(await findProgram(program), args, { windowsHide: true });
+    const detached = isDetached === true && process.platform !== 'win32';
+    const child = spawn(await findProgram(program), args, { detached, windowsHide: true });
     this.child = child;
     // Not on `close`, which a ProxyJump process can delay by keeping the pipes open.
     child.once('exit', () => {

@@ -77,6 +77,13 @@ it('connects to a pod and keeps the session when the port forward is lost', asyn
   await expect.poll(() => states.at(-1)).toEqual(before);
 });
 
+it('keeps port forwards out of the process group that a terminal interrupts', async () => {
+  await connected('zk-0.zk-headless:2181', REACH);
+  const pids = [process.pid, ...(await forwarders())];
+  const { stdout } = await promisify(execFile)('ps', ['-o', 'pgid=', '-p', pids.join()]);
+  expect(new Set(stdout.match(/\d+/g)).size).toBe(2);
+});
+
 it("reports kubectl's error", async () => {
   const { client } = newClient('zk-9.zk-headless:2181', REACH);
   expect(String(await errorOf(client.connect()))).toContain('pods "zk-9" not found');

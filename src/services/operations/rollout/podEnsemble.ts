@@ -1,72 +1,34 @@
 import * as l10n from '@vscode/l10n';
 import { UserError } from '../../../base/userError';
-import {
-  FIRST_OBSERVER,
-  podName,
-  podMembership,
-  type PodStage,
-} from '../../../domain/capacity/config/targets/kubernetesStages';
 import { LEAVING_CLAUSE } from '../../../domain/capacity/config/targets/kubernetesStatefulSet';
 import { isProblems } from '../../../domain/common/problem';
-import {
-  findServerContainer,
-  type PodTemplate,
-  readVariable,
-} from '../../../domain/operations/apply/podTemplate';
+import type { RolloutProgress } from '../../../domain/operations/rollout/progress';
+import { isSameList } from '../../../domain/rollout/stages';
 import type { RolloutMembership } from '../../../domain/rollout/state';
 import {
   ensembleOfHost,
   gatewayOf,
   parseKubernetesGateway,
   type PodNamespace,
+  podOfHost,
   withGateway,
 } from '../../../domain/znodes/connection/addressMap';
+import { displayName } from '../../../domain/znodes/displayName';
 import { parseConnectString } from '../../../zk/api/connectString';
 import type { ConnectionRoute } from '../../../zk/sessions';
-import { runKubectlIn } from '../../../zk/transport/kubernetes';
+import { listPodNames, type PodSpec, type StatefulSet } from '../../../zk/transport/kubernetes';
+import { isPodReady, type Pod, readObjects, type PodFiles } from '../../../zk/transport/pods';
 
-/** The StatefulSets that we generated under one name. */
+/** The StatefulSet `name`, along with `name-observer` if there is one. */
 export interface PodGroup extends PodNamespace {
   readonly name: string;
 }
 
-/** The fields that we read from several kinds of objects. The API server has validated them. */
-export interface KubernetesObject {
-  readonly kind: string;
-  readonly metadata: {
-    readonly name: string;
-    readonly uid: string;
-    readonly generation?: number;
-    readonly deletionTimestamp?: string;
-    readonly labels?: Readonly<Record<string, string>>;
-    readonly ownerReferences?: readonly { readonly uid: string }[];
-  };
-  readonly spec?: {
-    readonly replicas?: number;
-    readonly template?: PodTemplate;
-    readonly volumeClaimTemplates?: readonly KubernetesObject[];
-    readonly persistentVolumeClaimRetentionPolicy?: { readonly whenScaled?: string };
-  };
-  /** A ControllerRevision's copy of the StatefulSet. */
-  readonly data?: { readonly spec: { readonly template: PodTemplate } };
-  readonly status?: {
-    readonly observedGeneration?: number;
-    readonly updateRevision?: string;
-    readonly conditions?: readonly { readonly status: string; readonly message?: string }[];
-    readonly containerStatuses?: readonly {
-      readonly name: string;
-      readonly state: { readonly running?: object };
-    }[];
-  };
-}
-
-/** A group's objects at one moment. */
-export interface PodSnapshot extends PodStage {
-  readonly sets: readonly KubernetesObject[];
-  readonly find: (kind: string, name: string | undefined) => KubernetesObject | undefined;
-  readonly podOf: (id: number) => KubernetesObject | undefined;
-  /** Returns the list that a server would start with if its pod were created now. */
-  readonly listFor: (id: number) => RolloutMembership;
+/** A pod that a StatefulSet should have. */
+export interface PodSlot {
+  readonly name: string;
+  readonly set: StatefulSet;
+  readonly pod: Pod | undefined;
 }
 
 /**
@@ -82,85 +44,137 @@ export function findPodGroup({ connectString, addressMap }: ConnectionRoute): Po
   return name === undefined || others.length > 0 ? undefined : { ...where, name };
 }
 
-/** Parses kubectl's JSON output, which is one object or a list. */
-export function parseObjects(text: string): readonly KubernetesObject[] {
-  const parsed = JSON.parse(text) as KubernetesObject & { items?: KubernetesObject[] };
-  return parsed.items ?? [parsed];
+/** @throws UserError if kubectl fails, or finds no such StatefulSet */
+export async function readPods(group: PodGroup, signal?: AbortSignal): Promise<PodSlot[]> {
+  const names = [group.name, `${group.name}-observer`];
+  const sets = [...(await readObjects(group, 'statefulsets', names, signal)).values()];
+  if (sets.length === 0)
+    throw new UserError(l10n.t('{0} has no StatefulSet {1}.', group.namespace, group.name));
+  const pods = await readObjects(group, 'pods', sets.flatMap(listPodNames), signal);
+  return sets.flatMap((set) =>
+    listPodNames(set).map((name) => ({ name, set, pod: pods.get(name) })),
+  );
 }
+
+/** Whether the pod comes from an earlier template. */
+export const isPodOutdated = ({ set, pod }: PodSlot): boolean =>
+  pod !== undefined &&
+  pod.metadata.labels?.['controller-revision-hash'] !== set.status.updateRevision;
 
 /**
- * Reads a group's StatefulSets and pods.
- * @param kinds more kinds of objects to read
- * @throws UserError if kubectl fails, or if we did not generate the StatefulSet
+ * Returns each server's pod, by its ID.
+ * @throws UserError unless each deleted pod would return as the same member, and no other would go
  */
-export async function readPods(
-  group: PodGroup,
-  signal?: AbortSignal,
-  ...kinds: string[]
-): Promise<PodSnapshot> {
-  const { context, namespace, name } = group;
-  const args = [
-    ...['get', ['statefulsets', 'pods', ...kinds].join(), '--output=json'],
-    `--selector=app.kubernetes.io/instance=${name},app.kubernetes.io/component in (participant,observer)`,
-  ];
-  const objects = parseObjects(await runKubectlIn(group, args, { signal }));
-  const find: PodSnapshot['find'] = (kind, wanted) =>
-    objects.find((object) => object.kind === kind && object.metadata.name === wanted);
-  const [voters, observers] = [1, FIRST_OBSERVER].map((id) => setOf(objects, name, id));
-  const sets = [voters, observers].filter((set) => set !== undefined);
-  const commandOf = (template: PodTemplate | undefined): string =>
-    findServerContainer(template)?.command?.join() ?? '';
-  if (!commandOf(voters?.spec?.template).includes('ZOO_MY_ID=$((${HOSTNAME##*-} + 1))')) {
-    throw new UserError(
-      l10n.t(
-        '{0} has no StatefulSet {1} from a generated kubernetes.yml. For other StatefulSets, use your own command.',
-        `${context}/${namespace}`,
-        name,
-      ),
-    );
+export function checkControllers(
+  slots: readonly PodSlot[],
+  { rows, remaining }: Pick<RolloutProgress, 'rows' | 'remaining'>,
+): Map<number, PodSlot> {
+  const members = new Map<number, PodSlot>();
+  for (const { id, host } of rows) {
+    const slot = slots.find(({ name }) => name === podOfHost(host));
+    const isStray =
+      slot?.pod &&
+      !slot.pod.metadata.ownerReferences?.some(({ uid }) => uid === slot.set.metadata.uid);
+    if (!slot || isStray || [...members.values()].includes(slot))
+      throw new UserError(
+        l10n.t(
+          'Server {0} is at {1}, which is not a pod of the StatefulSet.',
+          id,
+          displayName(host),
+        ),
+      );
+    members.set(id, slot);
   }
-  const listFor = (id: number): RolloutMembership => {
-    const template = setOf(sets, name, id)?.spec?.template;
-    const [, ids = '', old] = LEAVING_CLAUSE.exec(commandOf(template)) ?? [];
-    const current = readVariable(template, 'ZOO_SERVERS');
-    return parseMembership((ids.split('|').includes(String(id)) ? old : current) ?? 'server.1=');
-  };
-  return {
-    sets,
-    find,
-    listFor,
-    list: listFor(1),
-    pods: podMembership(voters?.spec?.replicas ?? 0, observers?.spec?.replicas ?? 0),
-    podOf: (id) => {
-      const pod = find('Pod', podName(name, id));
-      const owner = pod?.metadata.ownerReferences?.[0]?.uid;
-      return sets.some(({ metadata }) => metadata.uid === owner) ? pod : undefined;
-    },
-  };
+  for (const [at, slot] of slots.entries()) {
+    const { metadata, spec, status } = slot.set;
+    if (
+      remaining.some((step) => step.action !== 'stop' && changesList(spec.template.spec, step.list))
+    )
+      throw new UserError(
+        l10n.t(
+          'The pods would return with a different server list, because a stage of a resize is unfinished. Finish it as the comments in kubernetes.yml describe.',
+        ),
+      );
+    if (![...members.values()].includes(slot) || status.replicas > (spec.replicas ?? 1))
+      throw new UserError(
+        l10n.t(
+          'The StatefulSet {0} is being scaled, or has a pod that is not a member.',
+          metadata.name,
+        ),
+      );
+    // With `OnDelete`, only an operator would replace outdated pods.
+    const isAutomatic = spec.updateStrategy.type !== 'OnDelete' || metadata.ownerReferences?.length;
+    if (
+      status.observedGeneration !== metadata.generation ||
+      metadata.deletionTimestamp ||
+      (isAutomatic && isPodOutdated(slot))
+    )
+      throw new UserError(
+        l10n.t('A controller is updating the StatefulSet {0}. Let it finish first.', metadata.name),
+      );
+    const turn = remaining.findIndex(({ id }) => members.get(id) === slot);
+    const earlier = remaining.slice(0, turn).map(({ id }) => members.get(id));
+    const blocker = slots
+      .slice(0, at)
+      .find((one) => one.set === slot.set && !isPodReady(one.pod) && !earlier.includes(one));
+    if (turn >= 0 && blocker && spec.podManagementPolicy !== 'Parallel')
+      throw new UserError(
+        l10n.t(
+          'Kubernetes would not create the pod {0} again until {1} is ready.',
+          slot.name,
+          blocker.name,
+        ),
+      );
+  }
+  return members;
 }
 
-/** Returns the StatefulSet that runs a server. */
-export const setOf = (
-  objects: readonly KubernetesObject[],
-  name: string,
-  id: number,
-): KubernetesObject | undefined =>
-  objects.find(
-    ({ kind, metadata }) =>
-      kind === 'StatefulSet' && metadata.name === podName(name, id).replace(/-\d+$/, ''),
-  );
+/** Whether a template like ours starts its pods with other members than these. */
+const changesList = ({ containers }: PodSpec, list: RolloutMembership): boolean =>
+  containers.some(({ command = [], env }) => {
+    const servers = env?.findLast(({ name }) => name === 'ZOO_SERVERS')?.value ?? '';
+    const next = [...servers.matchAll(/server\.(\d+)=(\S*)/g)]
+      .map(([, id, address = '']) => ({ id: Number(id), isVoter: !address.includes(':observer') }))
+      .sort((a, b) => a.id - b.id);
+    return LEAVING_CLAUSE.test(command.join()) || (next.length > 0 && !isSameList(next, list));
+  });
 
-const parseMembership = (servers: string): RolloutMembership =>
-  [...servers.matchAll(/server\.(\d+)=(\S*)/g)]
-    .map(([, id, address = '']) => ({ id: Number(id), isVoter: !address.includes(':observer') }))
-    .sort((a, b) => a.id - b.id);
-
-/** Returns the name of the ControllerRevision that a pod was created from. */
-export const revisionOf = (pod: KubernetesObject | undefined): string | undefined =>
-  pod?.metadata.labels?.['controller-revision-hash'];
-
-/** Whether the pod's ZooKeeper container runs. */
-export const isPodRunning = (pod: KubernetesObject | undefined): boolean =>
-  pod?.status?.containerStatuses?.some(
-    ({ name, state }) => name === 'zookeeper' && state.running,
-  ) === true;
+/**
+ * Returns the claims that hold a server's snapshots and transaction logs.
+ * @throws UserError unless the pod and its successor have the same claim for each
+ */
+export function findClaims(
+  { name, set, pod }: PodSlot,
+  { container, folders }: PodFiles,
+): string[] {
+  const { template, volumeClaimTemplates = [] } = set.spec;
+  const claimed = volumeClaimTemplates.map(({ metadata }) => ({
+    name: metadata.name,
+    persistentVolumeClaim: { claimName: `${metadata.name}-${name}` },
+  }));
+  const next: PodSpec = {
+    ...template.spec,
+    volumes: [...claimed, ...(template.spec.volumes ?? [])],
+  };
+  return folders.map(({ path, mountPoint }) => {
+    const [now, then] = [pod?.spec ?? next, next].map(({ containers, volumes }) => {
+      const { volumeMounts } = containers.find((one) => one.name === container) ?? {};
+      const mount = volumeMounts?.find(
+        ({ mountPath }) => mountPath.replace(/\/$/, '') === mountPoint,
+      );
+      const volume = volumes?.find((one) => one.name === mount?.name);
+      return {
+        claim: volume?.persistentVolumeClaim?.claimName,
+        folder: mount?.subPath ?? mount?.subPathExpr,
+      };
+    });
+    if (now?.claim && now.claim === then?.claim && now.folder === then.folder) return now.claim;
+    throw new UserError(
+      l10n.t(
+        'The pod {0} would lose {1}, which is not on a persistent claim that it gets back.',
+        name,
+        displayName(path),
+      ),
+    );
+  });
+}

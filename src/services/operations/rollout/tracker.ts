@@ -192,7 +192,8 @@ export class RolloutTracker {
     if (!isSilent) this.stopped.delete(id);
     const isKnownDown =
       isSilent &&
-      (goal.gone?.includes(id) === true || (await this.driver?.isDown?.(id, this.signal)) === true);
+      (goal.gone?.includes(id) === true ||
+        (await this.driver?.isDown?.(id, this.signal, observer.hostOf(id))) === true);
     const isDown = isKnownDown || this.stopped.has(id);
     const status = readStatus(samples, id, isDown);
     const { pending } = this;

@@ -31,7 +31,7 @@ export async function listWays(
   if (driver) return [{ kind: 'own', driver, stableMs: OWN_STABLE_MS }];
   const always: RolloutWay[] = [{ kind: 'guided' }, { kind: 'command' }];
   const pods = findPodGroup(sampler.route);
-  // Any other StatefulSet takes the user's own steps or command.
+  // The driver's own check says why it can't restart a StatefulSet.
   if (isResize || !pods || !(await readPods(pods, signal).catch(() => undefined))) return always;
   return [...always, { kind: 'kubectl', pods }];
 }

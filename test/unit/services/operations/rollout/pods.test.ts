@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import {
-  compareTemplates,
-  type PodTemplate,
-} from '../../../../../src/domain/operations/apply/podTemplate';
 import { TrustedHosts } from '../../../../../src/services/health/monitor/trustedHosts';
-import { findPodGroup } from '../../../../../src/services/operations/rollout/podEnsemble';
+import {
+  checkControllers,
+  findClaims,
+  findPodGroup,
+  type PodSlot,
+} from '../../../../../src/services/operations/rollout/podEnsemble';
 
 const PODS = 'zk-0.zk-headless:2181,zk-observer-0.zk-headless:2181';
 const GATEWAY = { '*': 'kubernetes://lab/shop' };
@@ -30,38 +31,105 @@ describe('a connection’s pods', () => {
   });
 });
 
-describe('a changed pod template', () => {
-  const template = (variables: Record<string, string>, command = 'run'): PodTemplate => {
-    const env = Object.entries(variables).map(([name, value]) => ({ name, value }));
-    return { metadata: {}, spec: { containers: [{ name: 'zookeeper', command: [command], env }] } };
+/** Three ready pods, whose servers have the IDs 10 to 12, before a restart of the last one. */
+function scene() {
+  const podSpec = (claimName: string) => ({
+    containers: [
+      {
+        name: 'main',
+        command: [''],
+        env: [{ name: 'ZOO_SERVERS', value: 'zk-0:2888:3888::10' }],
+        volumeMounts: [{ name: 'data', mountPath: '/store/' }],
+      },
+    ] as const,
+    volumes: [{ name: 'data', persistentVolumeClaim: { claimName } }],
+  });
+  const set = {
+    metadata: { name: 'zk', namespace: 'shop', uid: 'set', generation: 1 },
+    spec: {
+      replicas: 3,
+      serviceName: 'hs',
+      podManagementPolicy: 'OrderedReady',
+      updateStrategy: { type: 'RollingUpdate' },
+      template: { spec: { containers: podSpec('').containers } },
+      volumeClaimTemplates: [{ metadata: { name: 'data' } }],
+    },
+    status: { replicas: 3, observedGeneration: 1, updateRevision: 'a' },
   };
-  const compare = (from: PodTemplate, to: PodTemplate) =>
-    compareTemplates(from, to, (text) => `#${text.length}`);
+  const labels = { 'controller-revision-hash': 'a' };
+  const slot = (name: string) =>
+    ({
+      name,
+      set,
+      pod: {
+        metadata: { name, namespace: 'shop', uid: name, labels, ownerReferences: [{ uid: 'set' }] },
+        spec: podSpec(`data-${name}`),
+        status: { conditions: [{ type: 'Ready', status: 'True' }] },
+      },
+    }) satisfies PodSlot;
+  const slots = [slot('zk-0'), slot('zk-1'), slot('zk-2')] as const;
+  const rows = slots.map(({ name }, at) => ({
+    id: 10 + at,
+    label: '',
+    host: `${name}.hs`,
+    phase: 'pending' as const,
+    text: '',
+  }));
+  const list = rows.map(({ id }) => ({ id, isVoter: true }));
+  const folder = { path: '/store/version-2', mountPoint: '/store' };
+  const check = () => {
+    checkControllers(slots, { rows, remaining: [{ action: 'restart', id: 12, label: '', list }] });
+    return findClaims(slots[2], { container: 'main', id: 12, folders: [folder] });
+  };
+  return {
+    set,
+    rows,
+    folder,
+    check,
+    first: slots[0].pod,
+    template: set.spec.template.spec.containers[0],
+  };
+}
 
-  it('does not count the server lists', () => {
-    const leaving = 'case $ZOO_MY_ID in 4) export ZOO_SERVERS="server.4=a;2181";; esac; run';
-    const [from, to] = [template({ ZOO_SERVERS: 'a' }), template({ ZOO_SERVERS: 'ab' }, leaving)];
-    expect(compare(from, to)).toEqual({ settings: [], problems: [] });
+describe('a StatefulSet’s restart', () => {
+  const { assign } = Object;
+
+  it.each<[string, (now: ReturnType<typeof scene>) => unknown, string]>([
+    ['a member elsewhere', ({ rows }) => assign(rows[0] ?? {}, { host: '10.0.0.1' }), 'not a pod'],
+    ['a namesake', ({ rows }) => assign(rows[0] ?? {}, { host: 'zk-1.hs.other' }), 'not a pod'],
+    ['a pod without an owner', ({ first }) => first.metadata.ownerReferences.pop(), 'not a pod'],
+    ['a pod that is no member', ({ rows }) => rows.shift(), 'being scaled'],
+    ['a surplus pod', ({ set }) => set.status.replicas++, 'being scaled'],
+    ['an unseen change', ({ set }) => set.metadata.generation++, 'is updating'],
+    ['a rolling update', ({ set }) => (set.status.updateRevision = 'b'), 'is updating'],
+    ['an unready earlier pod', ({ first }) => first.status.conditions.pop(), 'until zk-0 is ready'],
+    ['a new list', ({ template }) => assign(template.env[0], { value: 'server.10=a' }), 'stage'],
+    [
+      'a leaving pod',
+      ({ template }) =>
+        assign(template, { command: ['case $ZOO_MY_ID in 2) export ZOO_SERVERS=""'] }),
+      'stage',
+    ],
+    ['an image’s own volume', ({ folder }) => (folder.mountPoint = folder.path), 'would lose'],
+    ['a dropped claim', ({ set }) => set.spec.volumeClaimTemplates.pop(), 'would lose'],
+    [
+      'a new subPath',
+      ({ template }) => assign(template.volumeMounts[0], { subPath: 'a' }),
+      'would lose',
+    ],
+  ])('is refused with %s', (_, change, reason) => {
+    const now = scene();
+    expect(now.check()).toEqual(['data-zk-2']);
+    change(now);
+    expect(now.check).toThrow(reason);
   });
 
-  it('shows the heap, but not a user’s own variable', () => {
-    expect(compare(template({ ZK_SERVER_HEAP: '1' }), template({ ZK_SERVER_HEAP: '2' }))).toEqual({
-      settings: [{ name: 'ZK_SERVER_HEAP', from: '1', to: '2' }],
-      problems: [],
-    });
-    const { settings } = compare(template({}), template({ TOKEN: 'secret' }));
-    expect(settings.map(({ name }) => name)).toEqual(['template']);
-    expect(JSON.stringify(settings)).not.toContain('secret');
-  });
-
-  it.each([
-    [{ ZOO_CFG_EXTRA: 'snapCount=5 sslQuorum=true' }, 'sslQuorum has changed'],
-    [{ SERVER_JVMFLAGS: '-Djute.maxbuffer=1000' }, 'lower jute.maxbuffer'],
-    [{ ZOO_DATA_DIR: '/tmp' }, 'data folders'],
-    [{ ZOO_CFG_EXTRA: 'dataLogDir=/tmp' }, 'data folders'],
-  ])('is refused with %j', (variables, problem) => {
-    expect(compare(template({}), template(variables)).problems).toEqual([
-      expect.stringContaining(problem),
-    ]);
+  it('brings in a new template with OnDelete, unless an operator may do so', () => {
+    const { set, check } = scene();
+    set.spec.updateStrategy.type = 'OnDelete';
+    set.status.updateRevision = 'b';
+    expect(check).not.toThrow();
+    assign(set.metadata, { ownerReferences: [{ uid: 'operator' }] });
+    expect(check).toThrow('is updating');
   });
 });
