@@ -23,7 +23,6 @@ import { merge } from './merge/merge';
 import { compose } from './targets/compose';
 import { javaEnv, ownHeapMiB } from './targets/javaEnv';
 import { kubernetes } from './targets/kubernetes';
-import type { PodStage } from './targets/kubernetesStages';
 import { localEnsemble, type LocalPorts } from './targets/local';
 import { poolFiles } from './targets/poolFiles';
 import { prometheusFiles } from './targets/prometheus';
@@ -36,8 +35,6 @@ export interface WriteOptions extends TargetOptions {
   readonly targets: ReadonlySet<ConfigTarget>;
   /** The hosts of the servers that the files don't list yet. Defaults to those in the plan. */
   readonly hosts?: readonly string[] | undefined;
-  /** The stage for `kubernetes.yml`. Defaults to the one after that of the existing file. */
-  readonly podStage?: PodStage | undefined;
   readonly localPorts?: (at: number) => LocalPorts;
 }
 

@@ -12,7 +12,7 @@ import {
   type PlannedServer,
   planServers,
 } from '../common/servers';
-import { reason, REGENERATED, yamlText } from '../common/text';
+import { numberSteps, reason, REGENERATED, yamlText } from '../common/text';
 import type { WriteResult } from '../common/writeResult';
 import { METRICS_PORT } from '../common/zooKeys';
 import {
@@ -23,7 +23,7 @@ import {
   serversVariable,
   variableValue,
 } from './container';
-import { READY } from './kubernetesStatefulSet';
+import { PRINT_ROLE, READY } from './kubernetesStatefulSet';
 import { planLine } from './zooCfg';
 
 const PATH = 'docker-compose.yml';
@@ -83,7 +83,7 @@ export function compose(
     ]),
     ...(isSingleServer
       ? []
-      : [...changeReasons(step), `  ZOO_SERVERS: ${yamlText(serversVariable(hosts))}`]),
+      : [...changeReasons(name, step), `  ZOO_SERVERS: ${yamlText(serversVariable(hosts))}`]),
   ];
   const services = ['services:', ...servers.flatMap((server, at) => service(server, at))];
   const volumes = [
@@ -139,30 +139,52 @@ function stepText(path: string, { before, voters, planned }: VoterStep): string 
   return texts.join(' ');
 }
 
+/** Returns the commands that print each container's role and server list, even if it has left the file. */
+export const printContainerRoles = (name: string): string[] => [
+  `role() { docker exec $1 ${PRINT_ROLE}; }`,
+  `for name in $(docker ps --format '{{.Names}}' -f label=com.docker.compose.project=${name}); do echo $name $(role $name); done`,
+];
+
 /**
  * Returns the comments above the server list. They don't depend on the previous file, so a file
  * that matches the plan does not change on the next write.
  */
-const changeReasons = ({ voters, planned }: VoterStep): string[] =>
+const changeReasons = (name: string, { voters, planned }: VoterStep): string[] =>
   [
-    ...(voters === planned
-      ? []
-      : [
-          `${voters} voters in this step, ${planned} planned: adding or removing two at once could elect two leaders and lose writes.`,
-          'Apply this, wait until docker compose ps shows all servers as healthy, then write the files again.',
-        ]),
-    'After a change, docker compose up -d --remove-orphans restarts all servers at once. That is an outage, but keeps the data.',
-    ...(voters < 3
-      ? []
-      : [
-          'To avoid it, run docker compose up -d --wait --no-deps zkN for one server at a time: new ones first, the leader last.',
-          'If a server to be removed leads, first restart it with docker restart. Use --remove-orphans only at the end.',
-        ]),
-    ...(voters === 2
-      ? [
-          'If a single server has held the data so far, run docker compose down, without -v, first. Both must start with this list.',
-        ]
-      : []),
+    ...(voters === planned ? [] : [`${voters} voters in this step, ${planned} planned.`]),
+    'To change running servers, take these steps for every version of this file.',
+    'Never skip a stage: two leaders could be elected, and writes lost. Begin only while docker compose ps shows all servers as healthy.',
+    ...numberSteps([
+      [
+        'For each server zkN that this stage adds, delete the volumes that an earlier server of that name has left, with its old data:',
+        `docker volume rm -f ${name}_zkN-data ${name}_zkN-datalog`,
+      ],
+      ['Remove any server that has left this file from the clients’ connect strings.'],
+      ...(voters < 3
+        ? [
+            [
+              'Stop all servers, so that all start with this list. That is an outage, but keeps the data:',
+              'docker compose down --remove-orphans',
+              'docker compose up -d --wait',
+            ],
+          ]
+        : [
+            ['Find the leader, and each server’s list:', ...printContainerRoles(name)],
+            [
+              'While the leader is a server zkN that has left this file, make it hand over, and look again until it is a follower:',
+              `docker restart ${name}-zkN-1`,
+            ],
+            [
+              'Start each server zkN of this file, one at a time: new ones first and the leader last. Look again after each:',
+              'docker compose up -d --wait --no-deps zkN',
+            ],
+            [
+              'Only then remove the servers that have left. Their volumes stay until you delete them as in step 1:',
+              'docker compose up -d --wait --remove-orphans',
+            ],
+          ]),
+      voters !== planned && ['Then write the files again for the next stage.'],
+    ]),
   ].map((line) => `  ${reason(line)}`);
 
 function service({ id, zone, line }: PlannedServer, at: number): string[] {

@@ -7,7 +7,9 @@ import { isStandalone, type PlannedServer, PORTS } from '../common/servers';
 import { items, markdownTable, markdownText } from '../common/text';
 import { SECURE_PORT, TLS_DIR, TLS_FILES } from '../common/tls';
 import { maxBufferFlag } from '../common/zooKeys';
+import { printContainerRoles } from './compose';
 import { BITNAMI_LOG_VOLUME } from './kubernetesClaims';
+import { printPodRoles } from './kubernetesStages';
 import { CONF_DIR } from './zooCfg';
 
 // Markdown instructions for a first installation: where to put the files, how to start the servers,
@@ -81,7 +83,45 @@ const DEBIAN =
   `Debian’s package supports neither \`--config\` nor \`java.env\`: add \`. ${CONF_DIR}/java.env; JVMFLAGS=-Xmx\${ZK_SERVER_HEAP}m\` ` +
   `to its \`${CONF_DIR}/environment\`, and start with \`/usr/share/zookeeper/bin/zkServer.sh start\`.`;
 
-export const composeInstructions = (facts: PlanFacts, count: number): string[] => [
+/** Returns the steps that every stage takes. Only the file's own comments know the current stage. */
+const resizeInstructions = (
+  where: string,
+  steps: readonly string[],
+  printRoles: readonly string[],
+): string[] => [
+  '## Resize',
+  '',
+  `Change the plan. Each write of the files is then one stage, whose commands are in the comment above ${where}. **Never skip a stage:** that can elect two leaders and lose writes.`,
+  '',
+  ...[
+    'Check that all servers are in the quorum. Remove those that leave from the clients’ connect strings.',
+    ...steps,
+    'Write the files again, and repeat until they no longer change.',
+  ].map((step, at) => `${at + 1}. ${step}`),
+  '',
+  'To find the leader, and each server’s list:',
+  '',
+  '```sh',
+  ...printRoles,
+  '```',
+  '',
+];
+
+const COMPOSE_STEPS = [
+  'Delete the volumes that an earlier server with a new server’s name has left.',
+  'If the leader is leaving, `docker restart` its container, and wait until it is a follower.',
+  'Run `docker compose up -d --wait --no-deps zkN` for one server at a time: new ones first, **the leader last**. For fewer than three voters, run `docker compose down --remove-orphans` instead, which is an outage.',
+  'Only then run `docker compose up -d --wait --remove-orphans`. A removed server’s volumes stay until you delete them.',
+];
+
+const POD_STEPS = [
+  'Delete the claims that an earlier pod with a new pod’s name has left.',
+  'Run `kubectl apply -f kubernetes.yml`, and wait until all pods are Ready. With two voters, expect an outage, and don’t wait until both have the new list.',
+  'If the leader is leaving, delete its pod, and wait until it is back as a follower. The next stage removes it, and its claims stay until you delete them.',
+  'Delete each pod that stays and has the old list, one at a time and **the leader last**. After each, wait until all that stay are Ready.',
+];
+
+export const composeInstructions = (facts: PlanFacts, name: string, count: number): string[] => [
   '# Install with Docker Compose',
   '',
   '`docker compose up -d --wait` returns once all servers are healthy. They listen only on loopback, without TLS.',
@@ -91,6 +131,7 @@ export const composeInstructions = (facts: PlanFacts, count: number): string[] =
     Array.from({ length: count }, (_, at) => `127.0.0.1:${PORTS.client + at}`).join(','),
   ),
   '',
+  ...resizeInstructions('`ZOO_SERVERS`', COMPOSE_STEPS, printContainerRoles(name)),
   '## Migrate from Bitnami’s image',
   '',
   `${SETTINGS} Then add each server’s old volume to \`docker-compose.override.yml\`:`,
@@ -137,6 +178,7 @@ export function kubernetesInstructions(facts: PlanFacts, name: string, hasTls: b
       ? []
       : ['The NetworkPolicy allows client connections only from pods in the same namespace.']),
     '',
+    ...resizeInstructions('`replicas`', POD_STEPS, printPodRoles(name)),
     '## Migrate from Bitnami’s chart',
     '',
     ...items([

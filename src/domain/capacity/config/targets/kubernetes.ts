@@ -27,20 +27,17 @@ import {
   nextPodStage,
   podMembership,
   podName,
-  type PodStage,
   stageReasons,
 } from './kubernetesStages';
 import { LEAVING_CLAUSE, type PodSet, statefulSet } from './kubernetesStatefulSet';
 import { planLine } from './zooCfg';
 
-export const KUBERNETES_FILE = 'kubernetes.yml';
+const KUBERNETES_FILE = 'kubernetes.yml';
 const VOTERS = 'statefulset';
 const OBSERVERS = 'observers';
 
 interface KubernetesOptions extends TargetOptions {
   readonly hasTls: boolean;
-  /** Defaults to the stage after that of the existing file. */
-  readonly podStage?: PodStage | undefined;
 }
 
 /**
@@ -57,7 +54,7 @@ export function kubernetes(facts: PlanFacts, options: KubernetesOptions): Result
   const planned = podMembership(voters, observers);
   const counted = countRoles(known);
   const before = podMembership(counted.voters, counted.observers);
-  const stage = options.podStage ?? nextPodStage(before, planned);
+  const stage = nextPodStage(before, planned);
   const countVoters = (membership: RolloutMembership): number => voterIds(membership).length;
   const sets = [
     { role: 'participant', name, firstId: 1, replicas: countVoters(stage.pods) },
@@ -76,14 +73,19 @@ export function kubernetes(facts: PlanFacts, options: KubernetesOptions): Result
     }));
   const variables = buildVariables(facts, serversOf(stage.list), hasTls ? tlsKeys('/tls') : []);
   const leaving = missingFrom(stage.pods, stage.list);
+  const ours = findGeneratedBlocks(existing);
   const remarks = {
-    participant: stageReasons(name, stage, planned),
+    participant: stageReasons(
+      name,
+      stage,
+      planned,
+      volumeClaims(facts, ours.get(VOTERS)).logVolume,
+    ),
     observer:
       sets[1].replicas > 0 || observers > 0
         ? []
         : [`  ${reason('the plan has no observers: delete this StatefulSet, then this block')}`],
   };
-  const ours = findGeneratedBlocks(existing);
   const buildBlock = (set: (typeof sets)[number], label: string): string[] => {
     const before = ours.get(label);
     // Regenerate an existing block even with 0 replicas, or the merge would keep its old contents.
@@ -135,7 +137,7 @@ export function kubernetes(facts: PlanFacts, options: KubernetesOptions): Result
   const isChanging = stage.list.length !== before.length || leaving.length > 0;
   if (before.length > 0 && (isChanging || LEAVING_CLAUSE.test(ours.get(VOTERS) ?? ''))) {
     const isLast = isFinalStage(stage, planned);
-    notes.push({ kind: 'podStage', path, text: (file) => stageText(file, isLast) });
+    notes.push({ path, text: (file) => stageText(file, isLast) });
   }
   return { files: [{ path, text, merge: containerMerge('- name: zookeeper') }], notes };
 }

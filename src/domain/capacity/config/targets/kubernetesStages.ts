@@ -1,12 +1,13 @@
 import { listStages, voterIds } from '../../../rollout/stages';
 import type { RolloutMember, RolloutMembership } from '../../../rollout/state';
-import { reason } from '../common/text';
+import { numberSteps, reason } from '../common/text';
+import { PRINT_ROLE } from './kubernetesStatefulSet';
 
 /** The first observer's server ID. Voter IDs are lower. */
 export const FIRST_OBSERVER = 101;
 
 /** One stage of a membership change. Outside of a change, both lists are the same. */
-export interface PodStage {
+interface PodStage {
   /** The server list that pods start with. */
   readonly list: RolloutMembership;
   /** The servers that have a pod. Those that are not in `list` are leaving, and start with this. */
@@ -27,23 +28,33 @@ export const podName = (ensemble: string, id: number): string =>
 export const missingFrom = (a: RolloutMembership, b: RolloutMembership): RolloutMember[] =>
   a.filter(({ id }) => !b.some((other) => other.id === id));
 
-/** Returns the stage that has `list`, and keeps the existing `pods`. */
-export const stageWith = (list: RolloutMembership, pods: RolloutMembership): PodStage => ({
-  list,
-  pods: [...list, ...missingFrom(pods, list)].sort((a, b) => a.id - b.id),
-});
-
 /**
  * Returns the stage after the one with the list `before`, which is empty for a new ensemble.
  * Kubernetes scales at once, even with `OnDelete`, so a server keeps its pod for one stage after it
  * has left the list.
  */
-export const nextPodStage = (before: RolloutMembership, planned: RolloutMembership): PodStage =>
-  stageWith((before.length > 0 ? listStages(before, planned)[0] : undefined) ?? planned, before);
+export function nextPodStage(before: RolloutMembership, planned: RolloutMembership): PodStage {
+  const [list = planned] = before.length > 0 ? listStages(before, planned) : [];
+  return { list, pods: [...list, ...missingFrom(before, list)].sort((a, b) => a.id - b.id) };
+}
 
 /** Whether the stage has exactly the planned servers. */
 export const isFinalStage = ({ list, pods }: PodStage, planned: RolloutMembership): boolean =>
   missingFrom(planned, list).length === 0 && pods.length === planned.length;
+
+/** Returns the commands that print each pod's role and server list. */
+export const printPodRoles = (name: string): string[] => [
+  `role() { kubectl exec $1 -c zookeeper -- ${PRINT_ROLE}; }`,
+  `for pod in $(kubectl get pods -o name -l app.kubernetes.io/name=zookeeper,app.kubernetes.io/instance=${name}); do echo $pod $(role $pod); done`,
+];
+
+/** Returns a command that waits for pods. `kubectl wait` alone fails until they have been created. */
+function awaitPods(name: string, pods: RolloutMembership): string {
+  const voters = voterIds(pods).length;
+  const range = (set: string, count: number): string =>
+    count > 0 ? ` pod/${set}-{0..${count - 1}}` : '';
+  return `until kubectl wait --for=condition=Ready${range(name, voters)}${range(`${name}-observer`, pods.length - voters)}; do sleep 2; done`;
+}
 
 /**
  * Returns the instructions above `replicas`. They don't depend on the previous file, so a file that
@@ -53,28 +64,51 @@ export function stageReasons(
   name: string,
   { list, pods }: PodStage,
   planned: RolloutMembership,
+  logVolume: string,
 ): string[] {
-  const leaving = missingFrom(pods, list).map(({ id }) => podName(name, id));
+  const voters = voterIds(list).length;
+  const leaving = missingFrom(pods, list);
+  const named = (ids: readonly number[]): string => ids.map((id) => podName(name, id)).join(', ');
+  const leavingVoter = named(voterIds(leaving));
   return [
-    'Never skip a stage: if the number of servers changes, apply every version of this file, each only after',
-    'the previous one has finished. Otherwise two leaders can be elected, and writes are lost.',
-    'Before adding a pod, delete any PVCs that an earlier pod of that name has left.',
-    'Applying restarts no pod, and kubectl rollout status does not work. zkw apply --kubectl does all of this.',
-    ...(leaving.length > 0
+    'To change only settings, apply this file, which restarts no pod. Then run zkw restart CONNECTION --kubectl --apply, or restart each pod as below.',
+    'To resize a running ensemble, take these steps for every version of this file, in bash and in the pods’ namespace.',
+    'Never skip a stage: two leaders could be elected, and writes lost. Begin only while all pods that stay are Ready.',
+    ...(voters === 2
       ? [
-          `${leaving.join(', ')} is leaving, but must run until this stage has finished. If it leads, delete it first, to move the leadership.`,
-          'The next stage removes its pod, and keeps its PVCs.',
+          'When the list changes to two voters, neither gets Ready until both have it. Don’t wait until then, and expect an outage.',
         ]
       : []),
-    'To finish by hand, wait until all pods are Ready. Then delete those that stay and have an old server list or',
-    'old settings, one at a time and the leader last, each time waiting until all are Ready again.',
-    ...(voterIds(list).length === 2
-      ? [
-          'When the list changes to two voters, neither gets Ready until both have it. Don’t wait, and expect an outage.',
-        ]
-      : []),
-    ...(isFinalStage({ list, pods }, planned)
-      ? []
-      : ['Then write the files again for the next stage.']),
+    ...numberSteps([
+      leaving.length > 0 && [
+        `Remove ${named(leaving.map(({ id }) => id))} from the clients’ connect strings. A pod that leaves must run until the next stage removes it.`,
+      ],
+      [
+        'For each POD that this stage adds (kubectl get pods doesn’t show it yet), delete the claims that an earlier pod of that name has left, with its old data:',
+        `kubectl delete pvc data-POD ${logVolume}-POD --ignore-not-found`,
+      ],
+      [
+        'Apply this file, and wait. If a new pod stays Pending, it may need a node of its own:',
+        'kubectl apply -f kubernetes.yml',
+        awaitPods(name, pods),
+      ],
+      ['Find the leader, and each pod’s server list:', ...printPodRoles(name)],
+      leavingVoter !== '' &&
+        voters > 1 && [
+          `While ${leavingVoter} is the leader, make it hand over, and look again. The others would ignore a leader outside their list:`,
+          `kubectl delete pod ${leavingVoter}`,
+          awaitPods(name, pods),
+        ],
+      [
+        `Restart each POD that stays and doesn’t list exactly the servers ${list.map(({ id }) => id).join(', ')}. Take one at a time and the leader last, and look again after each:`,
+        'kubectl delete pod POD',
+        awaitPods(name, list),
+      ],
+      [
+        isFinalStage({ list, pods }, planned)
+          ? 'This is the last stage. Removed pods have left their claims: delete them as in step 1 once you no longer need them.'
+          : 'Then write the files again for the next stage.',
+      ],
+    ]),
   ].map((line) => `  ${reason(line)}`);
 }

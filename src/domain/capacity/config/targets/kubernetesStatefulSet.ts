@@ -92,10 +92,9 @@ const ADOPT_BITNAMI = [
 
 /**
  * Matches the part of the start command that gives the leaving servers their old list. With the new
- * one, they could not start after an eviction. The groups are their IDs and that list.
+ * one, they could not start after an eviction.
  */
-export const LEAVING_CLAUSE =
-  /case \$ZOO_MY_ID in ([\d|]+)\) export ZOO_SERVERS="([^"]*)";; esac;\s/;
+export const LEAVING_CLAUSE = /case \$ZOO_MY_ID in [\d|]+\) export ZOO_SERVERS=/;
 
 /**
  * A pod returns at a new address. By default, Java caches the old one for 30 seconds, and the name's
@@ -175,6 +174,9 @@ const check = (command: string, answer: string): string =>
 export const ALIVE = check('ruok', 'ruok');
 /** Succeeds if the server has joined a quorum. */
 export const READY = check('monitor', 'server_state');
+
+/** A command for a server's container, which prints its role and the servers in its list. */
+export const PRINT_ROLE = String.raw`bash -c 'exec 3<>/dev/tcp/127.0.0.1/8080; printf "GET /commands/monitor HTTP/1.0\r\n\r\n" >&3; grep -o "server_state[^,]*" <&3 | grep -oE "leader|follower|observer|standalone"; grep -o "^server[.][0-9]*" /conf/zoo.cfg'`;
 
 const START_PERIOD = 10;
 

@@ -36,7 +36,7 @@ const IN_ORDER = 'one at a time, **the leader last** (`srvr` shows `Mode: leader
 export const restartInstructions = (voters: number): string[] => [
   '## Apply changes to running servers',
   '',
-  'Servers read `zoo.cfg` and `java.env` only when they start. `zkw apply PLAN CONNECTION` shows what differs. Copy the files, and `zkw restart CONNECTION` restarts them in a safe order. By hand, **only if the server list stays the same**:',
+  'Servers read `zoo.cfg` and `java.env` only when they start. `zkw check CONNECTION --plan PLAN` shows what differs. Copy the files, and `zkw restart CONNECTION` restarts them in a safe order. By hand, **only if the server list stays the same**:',
   '',
   ...items([
     `Copy the files, then restart the servers ${IN_ORDER}.`,
@@ -67,7 +67,7 @@ export function runbook(
     `From ${size(from)} to ${size(to)}. ` +
       (from.length === 1
         ? 'A standalone server must become an ensemble by hand.'
-        : '**`zkw apply PLAN CONNECTION` shows the steps, and with `--apply` carries them out and checks each one.**') +
+        : '**`zkw members CONNECTION --add HOSTS` or `--remove IDS` shows the steps, and with `--apply` carries them out and checks each one.**') +
       ' By hand, finish each stage before you begin the next: skipping one can elect two leaders and lose writes.',
     '',
     'With `reconfigEnabled=true`, servers ignore edited lists. Start and stop servers as described, and run the stage’s ' +

@@ -50,7 +50,9 @@ export function summary(
     ...(targets.has('zoo') && list.known.size === 0
       ? part('runbook', machineInstructions(facts, servers, options))
       : []),
-    ...(targets.has('compose') ? part('compose', composeInstructions(facts, servers.length)) : []),
+    ...(targets.has('compose')
+      ? part('compose', composeInstructions(facts, name, servers.length))
+      : []),
     ...(targets.has('kubernetes')
       ? part('kubernetes', kubernetesInstructions(facts, name, hasTlsInPods))
       : []),

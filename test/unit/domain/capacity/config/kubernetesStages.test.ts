@@ -102,6 +102,8 @@ describe('the stages of kubernetes.yml', () => {
       ]);
       expect(text).toContain('Never skip a stage');
       expect(text?.includes('neither gets Ready')).toBe(stage.startsWith('1:12 '));
+      // Only a voter can lead, and a single one that stays can't take over.
+      expect(text?.includes('make it hand over')).toBe(/^1:(\d{2,4}) .* (\d):\1\2$/.test(stage));
       expect(text?.includes('write the files again')).toBe(!isLast);
     }
     expect(await write(text, to)).toEqual({ text, notes: [] });

@@ -107,7 +107,7 @@ describe('kubernetes.yml', () => {
     const after = mergedText(sampleFacts('queue'), 'kubernetes.yml', before);
     expect(setsOf(after).map(({ spec }) => spec.replicas)).toEqual([3, 0]);
     expect(after).not.toContain('server.101');
-    expect(yamlOf('kubernetes.yml')).not.toContain('observer');
+    expect(yamlOf('kubernetes.yml')).not.toMatch(/[-: ]observer/);
   });
 
   it('spreads voters across hosts, and across all zones if the plan must survive a zone loss', () => {

@@ -114,11 +114,11 @@ describe('an intermediate container file', () => {
     const folder = await folderOf(3);
     await write(folder, planOf(5));
     expect(textIn(folder, COMPOSE)).toMatch(
-      /# \[plan\] 4 voters in this step, 5 planned:.*\n.*docker compose ps.*\n.*That is an outage.*\n.*the leader last.*\n.*\n {2}ZOO_SERVERS: /,
+      /4 voters in this step.*compose ps.*volume rm.*Find the leader.*docker restart.*the leader last.*--remove-orphans.*write the files again.* ZOO_SERVERS: /s,
     );
     const alone = await folderOf(1);
     await write(alone, planOf(3));
-    expect(textIn(alone, COMPOSE)).toContain('docker compose down, without -v, first');
+    expect(textIn(alone, COMPOSE)).toMatch(/an outage.*\n.*docker compose down --remove-orphans\n/);
   });
 
   it('keeps the server IDs that volumes are named after', async () => {

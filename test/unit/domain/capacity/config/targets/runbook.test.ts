@@ -54,7 +54,7 @@ describe('the runbook', () => {
     expect(text).toContain(
       '`zk_quorum_size 5`, `zk_synced_followers 4` and `zk_synced_non_voting_followers 0`',
     );
-    expect(lines[2]).toContain('`zkw apply PLAN CONNECTION`');
+    expect(lines[2]).toContain('`zkw members CONNECTION --add HOSTS`');
     expect(text).toContain('one failure can stop the ensemble');
     expect(text).not.toContain('This is an outage');
     expect(text).toContain('reconfig -add 5=zk5:2888:3888:participant;2181');
@@ -98,7 +98,7 @@ describe('the runbook', () => {
     const [before = '', first = '', second = ''] = lines.join('\n').split('### ').slice(1);
     expect(before).toContain('Note the `Zxid` and `Node count`');
     expect(before).not.toContain('zk_synced_followers');
-    expect(lines.join()).not.toContain('zkw apply');
+    expect(lines.join()).not.toContain('zkw members');
     expect(first).toContain('`myid` with its ID into the `dataDir` of server 1 (h1)');
     expect(first).toContain('**Never start two voters without data first**');
     expect(first).toMatch(/Start server 2 .*folders\.\n.*restart server 1 .*This is an outage/);
@@ -149,7 +149,7 @@ describe('the runbook', () => {
       generateFiles(sampleFacts('queue', { voters: 3 }), { existing }),
       'PLAN.md',
     );
-    expect(text).toMatch(/## Apply changes to running servers[^#]*zkw apply[^#]*the leader last/);
+    expect(text).toMatch(/## Apply changes to running servers[^#]*zkw restart[^#]*the leader last/);
   });
 
   it('is omitted for a new or unchanged ensemble', () => {
