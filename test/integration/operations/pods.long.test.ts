@@ -1,7 +1,10 @@
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { podMembership } from '../../../src/domain/capacity/config/targets/kubernetesStages';
+import { IMAGE } from '../../../src/domain/capacity/config/targets/container';
 import { KubectlDriver } from '../../../src/services/operations/rollout/kubectlDriver';
 import { Cluster } from '../../tools/kubernetes/cluster';
 import { saveConnections } from '../../tools/savedConnections';
@@ -9,105 +12,128 @@ import { serverMode } from '../../tools/zookeeper/fourLetterWord.mjs';
 import { emptyServer } from '../emptyServer';
 import { startPinnedWriters } from '../pinnedWriters';
 import { startWorkload } from '../rolloutSupport';
-import { zkw } from '../zkwProcess';
+import { program, zkw } from '../zkwProcess';
 
 const NAME = 'zk-zookeeper';
 const WAIT = { timeout: 180_000, interval: 1_000 };
 const MINUTE = 60_000;
-const ZONE_LABEL = String.raw`.metadata.labels.topology\.kubernetes\.io/zone`;
+const RESTART = ['restart', 'pods', '--kubectl', '--apply', '--stable-for', '1s'];
 
 let cluster: Cluster;
+const kubectl = (...args: string[]) => cluster.kubectl(...args);
+const listNames = async (kind: string, field = 'name') =>
+  (await kubectl('get', kind, `--output=jsonpath={.items[*].metadata.${field}}`)).split(' ');
 
-/** Installs three voters from the generated manifest in a new namespace. */
-async function install(namespace: string) {
-  const kubectl = (...args: string[]) => cluster.kubectl(`--namespace=${namespace}`, ...args);
+/** Switches to a new namespace, and saves the connection `pods` to a StatefulSet's first three pods. */
+async function enter(namespace: string, name: string, service: string) {
   const folder = join(cluster.directory, namespace);
-  const [plan, manifest] = [join(folder, 'zk.zkplan.json'), join(folder, 'kubernetes.yml')];
   const hosts = [0, 1, 2, 3, 4].map(
-    (at) => `${NAME}-${at}.${NAME}-headless.${namespace}.svc.cluster.local:2181`,
+    (at) => `${name}-${at}.${service}.${namespace}.svc.cluster.local:2181`,
   );
   const ports = await Promise.all(hosts.map((host) => cluster.expose(host)));
-  const pod = (id: number) => `pod/${NAME}-${id - 1}`;
-  const setVoters = (voters: number) => {
-    const uses = { solr: { nodes: 3, collections: 10, shards: 2, replicas: 2 } };
-    return writeFile(plan, JSON.stringify({ version: 2, uses, ensemble: { voters, cores: 1 } }));
-  };
-  const readModes = (count: number) =>
-    Promise.all(ports.slice(0, count).map((port) => serverMode('127.0.0.1', port)));
-  const awaitServing = (count: number) =>
-    expect.poll(async () => (await readModes(count)).filter(Boolean).length, WAIT).toBe(count);
-  const applyNextStage = async () => {
-    expect(await zkw(['plan', plan, '--write', folder, '--targets', 'kubernetes'])).toMatchObject({
-      code: 0,
-    });
-    await kubectl('apply', '--validate=strict', `--filename=${manifest}`);
-  };
-  const nodeOf = (id: number) => kubectl('get', pod(id), '--output=jsonpath={.spec.nodeName}');
-  const zoneOf = async (id: number) =>
-    kubectl('get', `node/${await nodeOf(id)}`, `--output=jsonpath={${ZONE_LABEL}}`);
-  /** Keeps pods from running. Their volumes tie them to their nodes. */
-  const holdDown = async (ids: readonly number[]) => {
-    const nodes = await Promise.all(ids.map(nodeOf));
-    await kubectl('cordon', ...nodes);
-    await kubectl('delete', ...ids.map(pod));
-    return () => kubectl('uncordon', ...nodes);
-  };
-  /** Has one server win an election, in which only it has the latest write. */
-  const elect = async (leader: number, count: number) => {
-    if ((await readModes(count))[leader - 1] === 'leader') return;
-    const others = Array.from({ length: count }, (_, at) => at + 1).filter((id) => id !== leader);
-    // A zone gets no second pod while another has none, so the first to return span the zones.
-    const zones = await Promise.all([leader, ...others].map(zoneOf));
-    const first = others
-      .filter((_, at) => zones.indexOf(zones[at + 1] ?? '') === at + 1)
-      .slice(0, others.length / 2);
-    const releaseFirst = await holdDown(first);
-    // Opening a session is a write.
-    await expect
-      .poll(async () => (await zkw(['ls', `127.0.0.1:${ports[leader - 1]}`, '/'])).code, WAIT)
-      .toBe(0);
-    const releaseRest = await holdDown(others.filter((id) => !first.includes(id)));
-    await expect.poll(async () => (await readModes(count))[leader - 1], WAIT).toBeUndefined();
-    await releaseFirst();
-    await expect.poll(async () => (await readModes(count))[leader - 1], WAIT).toBe('leader');
-    await releaseRest();
-    await awaitServing(count);
-  };
-  const apply = (...flags: string[]) =>
-    zkw(['apply', plan, 'pods', '--config', folder, '--kubectl', ...flags]);
-
   await mkdir(folder);
   await kubectl('create', 'namespace', namespace);
+  await kubectl('config', 'set-context', '--current', `--namespace=${namespace}`);
   onTestFinished(async ({ task }) => {
     if (task.result?.state === 'fail') {
       const logs = [
         'logs',
         '--selector=statefulset.kubernetes.io/pod-name',
+        '--all-containers',
         '--prefix',
         '--tail=40',
       ];
       for (const args of [['get', 'pods', '--output=wide'], logs])
         process.stderr.write(await kubectl(...args).catch(String));
     }
-    await kubectl('uncordon', '--selector=kubernetes.io/hostname');
-    await kubectl('delete', 'statefulset', NAME, '--cascade=foreground');
+    await kubectl('delete', 'statefulset', name, '--cascade=foreground');
   }, 3 * MINUTE);
-  await kubectl('label', 'namespace', namespace, 'pod-security.kubernetes.io/enforce=restricted');
-  await setVoters(3);
-  await applyNextStage();
-  await awaitServing(3);
   const addressMap = { '*': `kubernetes://${cluster.context}/${namespace}` };
-  saveConnections([
-    {
-      id: 'pods',
-      name: 'pods',
-      connectString: hosts.slice(0, 3).join(),
-      addressMap,
-      readOnly: false,
-    },
-  ]);
-  const clients = ports.map((port) => `127.0.0.1:${port}`);
-  return { kubectl, manifest, clients, pod, setVoters, awaitServing, applyNextStage, elect, apply };
+  const connectString = hosts.slice(0, 3).join();
+  saveConnections([{ id: 'pods', name: 'pods', connectString, addressMap, readOnly: false }]);
+  const readModes = () => Promise.all(ports.map((port) => serverMode('127.0.0.1', port)));
+  const awaitServing = async (count: number) => {
+    await expect.poll(async () => (await readModes()).filter(Boolean).length, WAIT).toBe(count);
+    await kubectl('wait', 'pods', '--all', '--for=condition=Ready', '--timeout=3m');
+  };
+  return { folder, clients: ports.map((port) => `127.0.0.1:${port}`), readModes, awaitServing };
+}
+
+async function expectRestart(): Promise<void> {
+  const before = await listNames('pods', 'uid');
+  const { code, stdout, stderr } = await zkw(RESTART);
+  expect(code, stdout + stderr).toBe(0);
+  expect((await listNames('pods', 'uid')).filter((uid) => !before.includes(uid))).toHaveLength(3);
+}
+
+async function expectRefusal(reason: string): Promise<void> {
+  const before = await listNames('pods', 'uid');
+  const { code, stdout, stderr } = await zkw(RESTART);
+  expect(stdout + stderr).toContain(reason);
+  expect(code).not.toBe(0);
+  expect(await listNames('pods', 'uid')).toEqual(expect.arrayContaining(before));
+}
+
+/**
+ * Does what the comments in a folder's `kubernetes.yml` say, with only their commands. A step that
+ * it doesn't know fails the test.
+ * @returns the pods that were deleted to hand over, and whether another stage follows
+ */
+async function followComments(folder: string, onApplied?: () => Promise<void>) {
+  const text = await readFile(join(folder, 'kubernetes.yml'), 'utf8');
+  const replicas = Number(/replicas: (\d+)/.exec(text)?.[1]);
+  const pods = Array.from({ length: replicas }, (_, at) => `${NAME}-${at}`);
+  const steps = [...text.matchAll(/# \[plan\] \d\. (.*)\n((?: *# \[plan\] \$ .*\n)*)/g)].map(
+    ([, says = '', commands = '']) => ({
+      says,
+      run: async (pod = '') => {
+        const script = commands.replaceAll('# [plan] $ ', '').replaceAll('POD', pod);
+        return (
+          await promisify(execFile)('bash', ['-ec', script], { cwd: folder, timeout: WAIT.timeout })
+        ).stdout;
+      },
+    }),
+  );
+  const look = async () => {
+    const output = await steps.find(({ says }) => says.startsWith('Find the leader'))?.run();
+    return [...(output ?? '').matchAll(/^pod\/(\S+) (.*)/gm)].map(([, pod = '', rest = '']) => ({
+      pod,
+      leads: rest.startsWith('leader '),
+      list: rest.match(/\d+/g)?.join(', '),
+    }));
+  };
+  const handedOver: string[] = [];
+  let leaving: string | undefined;
+  for (const { says, run } of steps) {
+    const [, second = ''] = says.split(' ');
+    if (says.startsWith('Remove ')) leaving = second;
+    else if (says.startsWith('For each POD that this stage adds')) {
+      const existing = await listNames('pods');
+      for (const pod of pods) if (!existing.includes(pod)) await run(pod);
+    } else if (says.startsWith('Apply')) {
+      await run();
+      await onApplied?.();
+    } else if (says.startsWith('Find the leader')) {
+      expect((await look()).filter(({ leads }) => leads)).toHaveLength(1);
+    } else if (says.startsWith('While')) {
+      while ((await look()).some(({ pod, leads }) => leads && pod === second)) {
+        await run();
+        handedOver.push(second);
+      }
+    } else if (says.startsWith('Restart each POD')) {
+      const wanted = /the servers ([\d, ]+)/.exec(says)?.[1];
+      const staying = pods.filter((pod) => pod !== leaving);
+      for (;;) {
+        const due = (await look()).filter(
+          ({ pod, list }) => staying.includes(pod) && list !== wanted,
+        );
+        const next = due.find(({ leads }) => !leads) ?? due[0];
+        if (!next) break;
+        await run(next.pod);
+      }
+    } else expect(says).toMatch(/^This is the last stage|^Then write the files again/);
+  }
+  return { handedOver, hasNext: text.includes('Then write the files again') };
 }
 
 /**
@@ -149,85 +175,145 @@ describe('on real pods', { timeout: 25 * MINUTE }, () => {
     await cluster.remove();
   }, MINUTE);
 
-  it.each([
-    { first: 3, second: 5, isBegunByHand: false },
-    { first: 1, second: 4, isBegunByHand: false },
-    { first: 2, second: 1, isBegunByHand: true },
-  ])(
-    'grows to five voters while server $first leads, and shrinks to three while $second leads',
-    async ({ first, second, isBegunByHand }) => {
-      const pods = await install(`leaders-${first}-${second}`);
-      const resize = async (voters: number, leader: number) => {
-        await pods.elect(leader, 8 - voters);
-        await pods.setVoters(voters);
-        await underLoad(`to ${voters} voters, led by ${leader}`, pods.clients, async () => {
-          if (isBegunByHand) {
-            // A plain apply, and an eviction of the pod that joins or leaves.
-            const last = voters === 5 ? 4 : 5;
-            await pods.applyNextStage();
-            await pods.awaitServing(last);
-            await pods.kubectl('delete', pods.pod(last));
-            await pods.awaitServing(last);
-          }
-          const { code, stdout, stderr } = await pods.apply(
-            '--apply',
-            '--clients-moved',
-            '--stable-for',
-            '1s',
-          );
-          expect(code, stdout + stderr).toBe(0);
-        });
-        const names = await pods.kubectl('get', 'pods', '--output=name');
-        expect(names.trim().split('\n')).toHaveLength(voters);
-        expect((await pods.apply()).stdout).toContain('No steps are left.');
-        expect(await readFile(pods.manifest, 'utf8')).toContain(`replicas: ${voters}\n`);
-      };
-      await resize(5, first);
-      await resize(3, second);
+  /** Installs `handwritten.yml`, with the transaction logs in this folder. */
+  async function installHandwritten(namespace: string, logFolder: string) {
+    const pods = await enter(namespace, 'keeper', 'peers');
+    const text = await readFile(
+      new URL('../../tools/kubernetes/handwritten.yml', import.meta.url),
+      'utf8',
+    );
+    const manifest = join(pods.folder, 'handwritten.yml');
+    await writeFile(manifest, text.replaceAll('IMAGE', IMAGE).replace('LOG_FOLDER', logFolder));
+    await kubectl('apply', `--filename=${manifest}`);
+    await pods.awaitServing(3);
+    return pods;
+  }
 
-      await pods.setVoters(5);
-      const again = await pods.apply('--apply');
-      expect(again.code).toBe(1);
-      expect(again.stdout).toContain(
-        `delete the claims data-${NAME}-3 datalog-${NAME}-3 data-${NAME}-4`,
-      );
-    },
-  );
+  it('refuses a handwritten StatefulSet whose logs are not on a claim', async () => {
+    await installHandwritten('scratch', '/store/scratch');
+    await expectRefusal('would lose /store/scratch/version-2');
+  });
 
-  it('restarts every pod, but not after an eviction, with changed claims or during a stage', async () => {
-    const pods = await install('restart');
-    const readUids = async () =>
-      (await pods.kubectl('get', 'pods', '--output=jsonpath={.items[*].metadata.uid}')).split(' ');
-    const restart = () => zkw(['restart', 'pods', '--kubectl', '--apply', '--stable-for', '1s']);
+  it('restarts a handwritten StatefulSet, but not while anything else changes it', async () => {
+    const pods = await installHandwritten('handwritten', '/store/log');
+    await underLoad('restart', pods.clients, expectRestart);
+
+    // A terminal sends Ctrl+C to the whole process group. This kubectl does so as it deletes a pod.
+    const wrapper = `#!/bin/sh\ncase "$*" in *delete*) kill -INT -$PPID;; esac\nPATH=\${PATH#*:} exec kubectl "$@"\n`;
+    await writeFile(join(pods.folder, 'kubectl'), wrapper, { mode: 0o755 });
+    const before = await listNames('pods', 'uid');
+    const env = { ...process.env, PATH: `${pods.folder}:${process.env['PATH']}` };
+    const child = spawn(process.execPath, [program, ...RESTART], { detached: true, env });
+    let output = '';
+    for (const stream of [child.stdout, child.stderr])
+      stream.on('data', (chunk: Buffer) => (output += chunk.toString()));
+    await once(child, 'close');
+    expect(output).toMatch(
+      /stopping after this step.*Servers restarted: .*zkw restart pods \d+ \d+ --/s,
+    );
+    expect((await listNames('pods', 'uid')).filter((uid) => !before.includes(uid))).toHaveLength(1);
+    expect((await pods.readModes()).filter(Boolean)).toHaveLength(3);
+
     const driver = new KubectlDriver({
       context: cluster.context,
-      namespace: 'restart',
-      name: NAME,
+      namespace: 'handwritten',
+      name: 'keeper',
     });
-    await driver.check({ rows: [], remaining: [], finished: 0 });
-    await pods.kubectl('delete', pods.pod(2));
-    const step = { action: 'restart', id: 1, label: '1', list: podMembership(3, 0) } as const;
+    const rows = [30, 20, 10].map(
+      (id, at) => ({ id, label: '', host: `keeper-${at}`, phase: 'pending', text: '' }) as const,
+    );
+    const list = rows.map(({ id }) => ({ id, isVoter: true }));
+    const step = { action: 'restart', id: 30, label: '', list } as const;
+    await driver.check({ rows, remaining: [step], finished: 0 });
+    await kubectl('delete', 'pod/keeper-1');
     await expect(driver.act({ step, host: '' }, AbortSignal.timeout(MINUTE))).rejects.toThrow(
-      `Something else has deleted the pod ${NAME}-1.`,
+      'Something else has deleted the pod keeper-1.',
     );
     await pods.awaitServing(3);
-    expect(await driver.readLog(2, AbortSignal.timeout(MINUTE))).toContain('FOLLOWING');
+    expect(await driver.readLog(20, AbortSignal.timeout(MINUTE))).toContain('LOOKING');
 
-    const before = await readUids();
-    await underLoad('restart', pods.clients, async () => {
-      const { code, stdout, stderr } = await restart();
-      expect(code, stdout + stderr).toBe(0);
+    await kubectl('delete', 'pvc/store-keeper-2', '--wait=false');
+    await expectRefusal('The claim store-keeper-2 has been deleted');
+    const patch = (spec: object) =>
+      kubectl('patch', 'statefulset/keeper', `--patch=${JSON.stringify({ spec })}`);
+    await patch({ replicas: 4 });
+    await expectRefusal('is being scaled');
+    // The partition holds the update, so that it can't finish first.
+    await patch({
+      replicas: 3,
+      updateStrategy: { rollingUpdate: { partition: 3 } },
+      template: { metadata: { labels: { release: 'next' } } },
     });
-    const after = await readUids();
-    expect(after.filter((uid) => !before.includes(uid))).toHaveLength(3);
+    await kubectl(
+      'wait',
+      'statefulset/keeper',
+      '--for=jsonpath={.status.replicas}=3',
+      '--timeout=3m',
+    );
+    await expectRefusal('A controller is updating');
+  });
 
-    const text = await readFile(pods.manifest, 'utf8');
-    await writeFile(pods.manifest, text.replace(/storage: \d+Gi/, 'storage: 500Gi'));
-    expect((await pods.apply('--apply')).stderr).toContain('volumeClaimTemplates');
-    await writeFile(pods.manifest, text);
-    await pods.setVoters(5);
-    await pods.applyNextStage();
-    expect((await restart()).stderr).toContain('would return with a different server list');
-    expect(await readUids()).toEqual(expect.arrayContaining(after));
+  it('resizes ours from three voters to five and back by its comments, then restarts it', async () => {
+    const { folder, clients, readModes, awaitServing } = await enter(
+      'ours',
+      NAME,
+      `${NAME}-headless`,
+    );
+    const writeFiles = async (voters: number) => {
+      const plan = join(folder, 'zk.zkplan.json');
+      const uses = { solr: { nodes: 3, collections: 10, shards: 2, replicas: 2 } };
+      await writeFile(plan, JSON.stringify({ version: 2, uses, ensemble: { voters, cores: 1 } }));
+      expect(await zkw(['plan', plan, '--write', folder, '--targets', 'kubernetes'])).toMatchObject(
+        { code: 0 },
+      );
+    };
+    const handedOver: string[] = [];
+    const resize = (voters: number) =>
+      underLoad(`to ${voters} voters`, clients, async () => {
+        for (let isFirst = true; ; isFirst = false) {
+          await writeFiles(voters);
+          const stage = await followComments(
+            folder,
+            isFirst ? () => expectRefusal('a stage of a resize is unfinished') : undefined,
+          );
+          handedOver.push(...stage.handedOver);
+          if (!stage.hasNext) break;
+        }
+        await expect.poll(() => listNames('pods'), WAIT).toHaveLength(voters);
+        for (const client of clients.slice(0, voters))
+          expect(
+            (await zkw(['get', client, '/zookeeper/config'])).stdout.match(/:participant/g),
+          ).toHaveLength(voters);
+      });
+    await kubectl('label', 'namespace', 'ours', 'pod-security.kubernetes.io/enforce=restricted');
+    await writeFiles(3);
+    await kubectl('apply', '--validate=strict', `--filename=${join(folder, 'kubernetes.yml')}`);
+    await awaitServing(3);
+
+    // The fourth pod could never start with this leftover claim.
+    const spec = {
+      storageClassName: 'gone',
+      accessModes: ['ReadWriteOnce'],
+      resources: { requests: { storage: '1Gi' } },
+    };
+    const claim = {
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: { name: `datalog-${NAME}-3` },
+      spec,
+    };
+    await writeFile(join(folder, 'claim.json'), JSON.stringify(claim));
+    await kubectl('create', `--filename=${join(folder, 'claim.json')}`);
+    await resize(5);
+
+    // Without writes, the highest ID wins an election.
+    for (let at; (at = (await readModes()).indexOf('leader')) !== 4;) {
+      await kubectl('delete', `pod/${NAME}-${at}`);
+      await awaitServing(5);
+    }
+    await resize(3);
+    expect(handedOver).toContain(`${NAME}-4`);
+    expect(await listNames('pvc')).toHaveLength(10);
+    await underLoad('restart', clients, expectRestart);
   });
 });
