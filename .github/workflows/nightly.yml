@@ -26,6 +26,7 @@ jobs:
             incidents,
             health,
             pods,
+            members,
             operations,
             znodes,
             client,

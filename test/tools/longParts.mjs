@@ -19,6 +19,7 @@ const PARTS = {
   incidents: { integration: /incidents\// },
   health: { integration: /health\// },
   pods: { integration: /pods\.long/ },
+  members: { integration: /members\.long/ },
   operations: { integration: /operations\// },
   znodes: { integration: /znodes\// },
   client: { integration: /./ },

@@ -17,17 +17,19 @@ set -eu
 fail() { echo "$*" >&2; exit 1; }
 setting() { sed -n "s/^[[:space:]]*$1[[:space:]]*[=:][[:space:]]*//p" "$config" | tail -n 1 | sed 's/[[:space:]]*$//'; }
 # Replaces the lines of file $1 that match $2 with $3: each key in its place, and new keys after the
-# last match. It keeps a backup, and the owner and mode.
+# last match. It keeps a backup, the owner and mode, and the spelling of a line that means the same.
 replace() {
   backup=$1.$(date +%Y%m%d-%H%M%S).$$.bak
   cp -p "$1" "$backup"
   cp -p "$1" "$1.new"
   NEW=$3 awk -v old="$2" '
     function key(line) { sub(/^[ \t]*/, "", line); sub(/[ \t=:].*/, "", line); return line }
+    function plain(line) { gsub(/[ \t]|:participant/, "", line); sub(/;0[.]0[.]0[.]0:/, ";", line); return line }
     function put(name) { if (name in left) print left[name]; delete left[name] }
     function rest() { for (i = 1; i <= n; i++) put(key(new[i])) }
     BEGIN { n = split(ENVIRON["NEW"], new, "\n"); for (i in new) left[key(new[i])] = new[i] }
     NR == FNR { if ($0 ~ old) last = FNR; next }
+    (key($0) in left) && plain($0) == plain(left[key($0)]) { left[key($0)] = $0 }
     { if ($0 ~ old) put(key($0)); else print; if (FNR == last) rest() }
     END { rest() }' "$backup" "$backup" >"$1.new"
   mv "$1.new" "$1"

@@ -29,5 +29,7 @@ it('adds a voter under load, on servers that allow only srvr', async () => {
   expect(stdout).toContain(site.connectString.split(',').slice(0, 4).join());
   expect(Object.values(await site.lists())).toEqual(Array(4).fill('1 2 3 4'));
   expect((await zkwInProcess(site.preview())).stdout).toMatch(/^4 +127\.0\.0\.1 .*server\.4=/m);
+  // Only the new line has the spelling that ZooKeeper reports.
+  expect((await site.readInstalled(1, 'zoo.cfg')).match(/:participant/g)).toHaveLength(1);
   await workload.verify();
 });

@@ -37,8 +37,10 @@ export function describePhase(
       stop: l10n.t('stopping'),
       reconfig: l10n.t('changing the members'),
     }[current.step.action];
+    // Until the step ends, its data has not been compared.
+    const status = server.status === 'synced' ? 'lagging' : server.status;
     return current.hasHappened
-      ? { phase: 'syncing', text }
+      ? { phase: 'syncing', text: describeStatus({ ...server, status }) }
       : { phase: 'acting', text: withPurpose(acting, current.step) };
   }
   if (remaining.some((step) => step.id === id)) return { phase: 'pending', text };

@@ -87,12 +87,14 @@ export class RolloutLock {
 
   /**
    * Takes the lock, or confirms that it is still ours. It needs a quorum.
+   * @param waitsForHolder after a recovery, because the lock of the run that lost the quorum can
+   *   only expire once there is one again
    * @returns false while the session is disconnected. The caller keeps watching, and asks again
    * @throws UserError if another rollout holds it, it is lost, it can't be created and the user
    *   won't go on without it, or the wait takes too long
    */
-  async tryToHold(): Promise<boolean> {
-    const obstacle = await this.attempt().catch((error: unknown) => {
+  async tryToHold(waitsForHolder = false): Promise<boolean> {
+    const obstacle = await this.attempt(waitsForHolder).catch((error: unknown) => {
       if (!(error instanceof ZkError)) throw error;
       const text = describeFailure(error);
       return this.state === 'held' || isTransient(error) ? text : this.waive(text);
@@ -119,7 +121,8 @@ export class RolloutLock {
     await client?.close();
   }
 
-  private async attempt(): Promise<undefined> {
+  /** Returns what to wait for, or undefined if the rollout may act. */
+  private async attempt(waitsForHolder: boolean): Promise<string | undefined> {
     const holder = await this.read(ATTEMPT_MS);
     const isOurs = holder !== undefined && holder.sessionId === this.sessionId;
     if (this.state === 'held' || this.state === 'lost') {
@@ -127,6 +130,7 @@ export class RolloutLock {
     } else if (isOurs) {
       this.state = 'held';
     } else if (holder) {
+      if (waitsForHolder) return holder.text;
       throw new UserError(holder.text);
     } else if (this.state === 'wanted') {
       const { resize, checkWritable } = this.options;
@@ -138,6 +142,7 @@ export class RolloutLock {
       });
       this.state = 'held';
     }
+    return undefined;
   }
 
   private async waive(cause: string): Promise<undefined> {

@@ -124,7 +124,8 @@ export class Resize {
     if (!target) return { list: undefined };
     const server = { ...servers.get(id), target };
     servers.set(id, server);
-    server.seen = observer.lists.get(id) ?? server.seen;
+    // After `reconfig` has removed a server, its last list is all that a rerun can know it by.
+    if (observer.lists.get(id)?.has(id)) server.seen = observer.lists.get(id);
     if (server.seen) this.unstarted.delete(id);
     const [list, sentList] = [server.seen, server.sent].map(
       (lines) => lines && toMembership(lines, this.change, id),

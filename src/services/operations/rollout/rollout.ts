@@ -139,7 +139,7 @@ class Rollout {
       await this.ask('degraded', describeDegraded(tracker.goal, remaining));
     }
     options.checkWritable?.();
-    return step.consent === 'recovery' || this.lock.tryToHold();
+    return step.consent === 'recovery' || this.lock.tryToHold(this.phase.taken.length > 0);
   }
 
   private async ask(risk: RolloutRisk, [text]: readonly string[]): Promise<void> {

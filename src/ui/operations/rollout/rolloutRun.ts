@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { messageOf } from '../../../base/assert';
-import { podName } from '../../../domain/capacity/config/targets/kubernetesStages';
 import { isPlainHost } from '../../../domain/operations/balance/closeCommand';
 import type {
   RolloutOutcome,
@@ -10,6 +9,7 @@ import type {
   StabilityWatch,
 } from '../../../domain/operations/rollout/progress';
 import type { RolloutStep } from '../../../domain/rollout/state';
+import { podOfHost } from '../../../domain/znodes/connection/addressMap';
 import { displayName } from '../../../domain/znodes/displayName';
 import type { RolloutInstruction, RolloutRequest, RolloutView } from '../../../protocol/rollout';
 import { describePreparation } from '../../../services/operations/rollout/commandDriver';
@@ -251,13 +251,13 @@ const describeWatch = ({ label, secondsLeft }: StabilityWatch): string =>
 
 /** Returns a typical command for a step. Names that a shell could misread are left out. */
 function suggestCommand(
-  { step: { action, id }, host }: ServerAction,
+  { step: { action }, host }: ServerAction,
   pods: PodGroup | undefined,
 ): string {
   const local = `sudo systemctl ${action} zookeeper`;
   if (!pods) return isPlainHost(host) ? `ssh ${host} ${local}` : local;
   const quote = (name: string): string => (/^\w[\w.:/@-]*$/.test(name) ? name : '…');
-  return `kubectl --context ${quote(pods.context)} -n ${quote(pods.namespace)} delete pod ${quote(podName(pods.name, id))}`;
+  return `kubectl --context ${quote(pods.context)} -n ${quote(pods.namespace)} delete pod ${quote(podOfHost(host) ?? '')}`;
 }
 
 const isHealthVisible = (): boolean =>

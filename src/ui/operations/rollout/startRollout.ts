@@ -112,6 +112,16 @@ export async function startRollout(services: Services, choices: RolloutChoices):
         ? kubectl
         : ownWay?.driver;
   if (isPossible) await driver?.check?.(preview);
+  // A guide must not suggest deleting a pod that would lose its data.
+  const canDeletePods =
+    kubectl &&
+    way?.kind === 'guided' &&
+    (await check(() =>
+      kubectl.check(preview).then(
+        () => true,
+        () => false,
+      ),
+    ));
 
   const { missing } = preview;
   const gone = request?.gone ?? [];
@@ -173,7 +183,7 @@ export async function startRollout(services: Services, choices: RolloutChoices):
       name: displayName(profile.name),
       isResize,
       preview,
-      pods,
+      pods: canDeletePods ? pods : undefined,
       // The command is asked for again, since it may be why the rollout stopped.
       resume: (rest) =>
         again({
