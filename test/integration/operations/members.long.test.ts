@@ -38,7 +38,7 @@ async function run({ env }: Site, args: readonly string[], code = 0): Promise<st
 async function resize(site: Site, flags: string[], list: string): Promise<void> {
   await run(site, site.apply(...flags, '--clients-moved'));
   expect(await site.lists()).toEqual(
-    Object.fromEntries(list.split(' ').map((id) => [parseInt(id), list])),
+    Object.fromEntries(list.split(' ').map((id) => [parseInt(id, 10), list])),
   );
 }
 

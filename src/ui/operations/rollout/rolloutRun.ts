@@ -257,7 +257,7 @@ function suggestCommand(
   const local = `sudo systemctl ${action} zookeeper`;
   if (!pods) return isPlainHost(host) ? `ssh ${host} ${local}` : local;
   const quote = (name: string): string => (/^\w[\w.:/@-]*$/.test(name) ? name : '…');
-  return `kubectl --context ${quote(pods.context)} -n ${quote(pods.namespace)} delete pod ${quote(podOfHost(host) ?? '')}`;
+  return `kubectl --context ${quote(pods.context)} -n ${quote(pods.namespace)} delete pod ${quote(podOfHost(host))}`;
 }
 
 const isHealthVisible = (): boolean =>
