@@ -140,7 +140,10 @@ export class Resize {
     const seen = [...servers].flatMap(([id, server]) =>
       server.seen ? [[id, server.seen] as const] : [],
     );
-    const lines = withOwnAddress(step.id, this.linesOf(step.list), new Map(seen));
+    // The others call a replacement back at the address that it lists itself with. For a wildcard,
+    // they would use their own lists, which lead to the dead host.
+    const models = new Map(step.id === this.change.replaced ? [] : seen);
+    const lines = withOwnAddress(step.id, this.linesOf(step.list), models);
     const server = servers.get(step.id);
     if (server) server.sent = lines;
     await this.save();

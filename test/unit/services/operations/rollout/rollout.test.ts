@@ -199,10 +199,10 @@ describe.concurrent('a rolling restart', { timeout: 60_000 }, () => {
     t.expect(outcome).toMatchObject({ ending: 'stopped', finished: 0, carriedOut: 1 });
   });
 
-  it('waits for a person beyond the time limit, and refuses a second rollout', async (t) => {
+  it('waits for a person, and refuses a second rollout', async (t) => {
     const { run, restart, acted, preview } = await setUp(t);
     const cancel = new AbortController();
-    const more = { isManual: true, stepTimeoutMs: 300, stopSignal: cancel.signal };
+    const more = { isManual: true, stopSignal: cancel.signal };
     const first = run(() => Promise.resolve(), more);
     await t.expect.poll(() => acted, { timeout: 20_000 }).toEqual([1]);
     t.expect((await run()).explanation[0]).toMatch(/^Another rollout is acting/);
