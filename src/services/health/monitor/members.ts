@@ -120,6 +120,7 @@ export class Members {
       const read = parseDynamicConfig(text);
       const list = this.leader?.outdatedKey === keyOfList(read) ? (this.leader.list ?? read) : read;
       await trustedHosts.locate();
+      this.forgetMoved(list);
       this.configured = await this.remapAddresses(this.withLeaders(list.members), options);
       this.isConnectString = false;
       this.list = list;
@@ -144,6 +145,14 @@ export class Members {
     const text = await this.readConfig(options).catch(() => this.text);
     this.isComparing = false;
     return text !== this.text;
+  }
+
+  /** A replaced member's old address would otherwise stand for it, and show it as down. */
+  private forgetMoved({ members }: DynamicConfig): void {
+    for (const [address, id] of this.ids) {
+      const before = this.list?.members.filter((member) => member.id === id) ?? [];
+      if (before.length > 0 && !haveSameHosts(before, members)) this.ids.delete(address);
+    }
   }
 
   private async readConfig(options: ReadOptions): Promise<string> {
@@ -218,7 +227,14 @@ export class Members {
       const member =
         left.find(({ host }) => target.host.startsWith(`${host}.`)) ??
         (!isPartial && left.length === 1 && silent.length === 1 ? left[0] : undefined);
-      if (member && !(await this.isReachable(member, options))) clients.set(member.id, target);
+      if (!member) continue;
+      // The member may instead have moved to a new host, which can start at any time.
+      const client = member.client ?? { host: member.host, port: target.port };
+      this.unreachable.delete(formatHost(client));
+      const hasMoved =
+        formatHost(client) !== formatHost(target) &&
+        (await this.isReachable({ ...member, client }, options));
+      if (!hasMoved) clients.set(member.id, target);
     }
     this.aliases = aliases;
     return members.map((member) => ({

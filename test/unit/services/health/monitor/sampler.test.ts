@@ -1,5 +1,6 @@
+import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { Emitter } from '../../../../../src/base/event';
 import { silentLogger } from '../../../../../src/base/logger';
 import type { Reading } from '../../../../../src/domain/health/monitoring/ensembleWindow';
@@ -48,6 +49,46 @@ function sampler(
   created.push(instance);
   return instance;
 }
+
+describe('after a member has moved to a new host, its old address', () => {
+  async function startServerOne() {
+    const srvr = 'Zookeeper version: 3.8.0-1\nZxid: 0x5\nMode: follower\nNode count: 5\n';
+    const answers: Record<string, string> = { srvr, conf: 'serverId=1\n' };
+    const server = createServer((socket) => {
+      socket.on('error', () => {}).on('data', (word) => socket.end(answers[word.toString()] ?? ''));
+    });
+    onTestFinished(() => void server.close());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    return { server, port: (server.address() as AddressInfo).port };
+  }
+  const findOne = async (subject: EnsembleSampler) =>
+    (await subject.sampleNow()).sample.members.find(({ id }) => id === 1)?.address;
+  const SECOND = `\nserver.2=127.0.0.1:5:6;${NOWHERE}`;
+
+  it('is not taken for it because it was once seen there', async () => {
+    const [old, moved] = [await startServerOne(), await startServerOne()];
+    let [config, now] = ['server.1=old.test:3:4', 0];
+    const subject = sampler(
+      () => Promise.resolve(config + SECOND),
+      () => now,
+      `127.0.0.1:${old.port},${NOWHERE}`,
+    );
+    expect(await findOne(subject)).toBe(`127.0.0.1:${old.port}`);
+    old.server.close();
+    [config, now] = [`server.1=127.0.0.1:3:4;${moved.port}`, 60_000];
+    expect(await findOne(subject)).toBe(`127.0.0.1:${moved.port}`);
+  });
+
+  it('is not taken for it because it is the only one left', async () => {
+    const { port } = await startServerOne();
+    const subject = sampler(
+      `server.1=localhost:3:4${SECOND}`,
+      undefined,
+      `old.test:${port},${NOWHERE}`,
+    );
+    expect(await findOne(subject)).toBe(`localhost:${port}`);
+  });
+});
 
 describe('EnsembleSampler', () => {
   it('queries the members listed in the configuration', async () => {
