@@ -71,12 +71,8 @@ export function Rollout({
             {
               title: l10n.t('Status'),
               kind: 'wide',
-              cell: ({ text, version }) => (
-                <>
-                  {version && `${version} · `}
-                  <span class="note">{text}</span>
-                </>
-              ),
+              // After the end, nothing would keep the status current.
+              cell: ({ text, version }) => (ending ? version : <span class="note">{text}</span>),
             },
           ]}
         />

@@ -209,7 +209,7 @@ describe('on real pods', { timeout: 25 * MINUTE }, () => {
       stream.on('data', (chunk: Buffer) => (output += chunk.toString()));
     await once(child, 'close');
     expect(output).toMatch(
-      /stopping after this step.*Servers restarted: .*zkw restart pods \d+ \d+ --/s,
+      /stopping after this step.*Restarted so far: .*zkw restart pods \d+ \d+ --/s,
     );
     expect((await listNames('pods', 'uid')).filter((uid) => !before.includes(uid))).toHaveLength(1);
     expect((await pods.readModes()).filter(Boolean)).toHaveLength(3);

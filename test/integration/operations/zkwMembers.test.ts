@@ -22,6 +22,9 @@ it.each([
 
 it('adds a voter under load, on servers that allow only srvr', async () => {
   const site = await startSite();
+  expect((await zkwInProcess(site.preview('--add', 'zk44.test'))).stdout).toContain(
+    'can’t be found',
+  );
   const workload = await startWorkload(site.connectString);
   onTestFinished(() => workload.stop());
   const { code, stdout, stderr } = await zkw(site.apply(...site.add(4)), site.env);

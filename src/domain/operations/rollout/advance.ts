@@ -168,7 +168,9 @@ const whileDeciding: Handler<'deciding'> = (phase, activity, sample, now) => {
   );
   // One of two voters can't serve until the other has restarted too.
   const isWatchDue =
-    phase.watchedAfter === undefined && changed.every(({ status }) => isServing(status));
+    phase.watchedAfter === undefined &&
+    countTries(phase, decision.step) === 0 &&
+    changed.every(({ status }) => isServing(status));
   return isWatchDue && changed[0] ? watch(changed[0].label) : authorize(phase, decision.step);
 };
 
@@ -181,7 +183,10 @@ const whileAuthorizing: Handler<'authorizing'> = (phase, { step }, sample, now) 
     return [resume(phase, now, taken.length > 0 ? now + rules.stepTimeoutMs : 0), POLL];
   const { status, isStale } = sample.state.find(({ id }) => id === step.id) ?? {};
   if (countTries(phase, step) >= (status === 'leading' && !isStale ? MAX_HANDOVERS : 1)) {
-    const reason = l10n.t('Server {0} did not end up with the planned members.', step.label);
+    const reason = l10n.t(
+      'Server {0} did not end up with the planned members. Check its server.N lines.',
+      step.label,
+    );
     return fail(phase, sample, now, reason);
   }
   return [

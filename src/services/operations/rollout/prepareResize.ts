@@ -19,6 +19,7 @@ import {
 import type { RolloutServer } from '../../../domain/rollout/state';
 import { knownServers } from '../../../zk/admin/dynamicConfig';
 import type { Writer } from '../../../zk/api/writer';
+import { resolve } from '../../../zk/transport/dial';
 import type { EnsembleSampler } from '../../health/monitor/sampler';
 import { RolloutObserver } from './observer';
 import { checkReconfig, isReconfigEnabled } from './reconfig';
@@ -106,10 +107,20 @@ export async function prepareResize(
     file,
     saved: { isDynamic, servers: new Map(servers) },
   });
+  await checkNames(resize, sampler);
   await resize.introduce(observer);
   const obstacle = resize.findObstacle(observer);
   if (obstacle !== undefined) throw new UserError(obstacle);
   return resize;
+}
+
+/** A mistyped host would look like a server that has yet to start. A tunnel resolves names itself. */
+async function checkNames({ change, clientAddresses, named }: Resize, { route }: EnsembleSampler) {
+  const ids = [...change.members.keys()];
+  for (const [at, { host }] of route.addressMap ? [] : clientAddresses.entries()) {
+    if (named.includes(ids[at] ?? NaN) && !(await resolve(host).catch(() => undefined)))
+      throw new UserError(l10n.t('The host {0} can’t be found. Check its name.', host));
+  }
 }
 
 async function survey({ sampler, signal = new AbortController().signal }: ResizeOptions) {

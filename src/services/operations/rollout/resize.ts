@@ -125,7 +125,8 @@ export class Resize {
     const server = { ...servers.get(id), target };
     servers.set(id, server);
     // After `reconfig` has removed a server, its last list is all that a rerun can know it by.
-    if (observer.lists.get(id)?.has(id)) server.seen = observer.lists.get(id);
+    const reported = observer.lists.get(id);
+    if (reported && (reported.has(id) || !this.change.removed.has(id))) server.seen = reported;
     if (server.seen) this.unstarted.delete(id);
     const [list, sentList] = [server.seen, server.sent].map(
       (lines) => lines && toMembership(lines, this.change, id),

@@ -1,3 +1,4 @@
+import { basename, isAbsolute } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
 import type { ResolvedChange } from '../../../domain/operations/rollout/members';
@@ -62,7 +63,10 @@ export async function askWay(
   if (way.kind !== 'command') return way;
   const validate = (text: string): string | undefined => {
     try {
-      parseServerCommand(text);
+      // The command is saved for every workspace, so it must not run a file from whichever is open.
+      const [program] = parseServerCommand(text);
+      if (basename(program) !== program && !isAbsolute(program))
+        return l10n.t('Use the script’s full path.');
     } catch (error) {
       return messageOf(error);
     }

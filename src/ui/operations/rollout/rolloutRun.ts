@@ -145,9 +145,11 @@ export class RolloutRun implements ShownRollout {
       fraction: finished / (total || 1),
       rows: rows.map((given) => {
         const row = { ...given, host: displayName(given.host), version: releases.get(given.id) };
-        if (row.phase !== 'acting') return row;
-        if (ending) return { ...row, phase: 'pending', text: l10n.t('step not finished') };
-        return this.instruction ? { ...row, text: l10n.t('waiting for you') } : row;
+        if (ending && (row.phase === 'acting' || row.phase === 'syncing'))
+          return { ...row, phase: 'pending' };
+        return row.phase === 'acting' && this.instruction
+          ? { ...row, text: l10n.t('waiting for you') }
+          : row;
       }),
       laterSteps: ending || watch ? steps : steps.slice(1),
       instruction: this.instruction,

@@ -45,7 +45,7 @@ export interface RolloutChoices {
   readonly way?: ChosenWay | undefined;
 }
 
-type Answer = 'start' | 'servers' | 'health' | 'gone';
+type Answer = 'start' | 'servers' | 'health' | 'gone' | 'access';
 
 /**
  * Shows what a rolling restart or a resize would do and, once the user confirms, starts it. It then
@@ -144,8 +144,12 @@ export async function startRollout(services: Services, choices: RolloutChoices):
       ? [l10n.t('The connection is read-only, so this is only a preview.')]
       : [],
   ];
+  const remedy = { label: l10n.t('Change Access…'), field: 'access' };
   const actions: (Decision<Answer>['actions'][number] | false)[] = [
     isPossible && !isReadOnly && { label: isResize ? title : l10n.t('Restart'), value: 'start' },
+    isPossible &&
+      isReadOnly &&
+      connections.find(connectionId)?.origin === 'user' && { label: remedy.label, value: 'access' },
     !isPossible && preview.verdict !== 'done' && { label: l10n.t('Show Health'), value: 'health' },
     missing.length > 0 && {
       label: l10n.t('Server {0} Is Gone for Good…', missing.join(', ')),
@@ -161,6 +165,8 @@ export async function startRollout(services: Services, choices: RolloutChoices):
   const again = (change: Partial<RolloutChoices>) =>
     startRollout(services, { ...choices, connectionId, request, way, ...change });
   if (answer === 'health') await showHealth();
+  if (answer === 'access')
+    await vscode.commands.executeCommand(Commands.connectionEdit, { connectionId, remedy });
   if (answer === 'gone') await again({ request: { ...request, gone: [...gone, ...missing] } });
   if (answer === 'servers') await again({ only: await askServers(ui, title, preview) });
   if (answer !== 'start') return;

@@ -163,13 +163,15 @@ describe('after a step, a rollout', () => {
     [{ request: 'skipWatch' }, 'refresh'],
   ])('ends a watch early (%#)', (sample, effect) => {
     const { feed } = acting();
-    expect([feed(), feed(), feed(sample)]).toEqual(['refresh', 'poll', effect]);
+    expect([feed(), feed(next(restart(2))), feed(sample)]).toEqual(['refresh', 'poll', effect]);
   });
 
   it('does not repeat a step that had no effect', () => {
     const { feed, hold } = acting();
-    hold();
-    expect(feed()).toBe('failed Server 1 did not end up with the planned members.');
+    expect(hold()).toEqual([2, 'authorize restart 1']);
+    expect(feed()).toBe(
+      'failed Server 1 did not end up with the planned members. Check its server.N lines.',
+    );
   });
 });
 
