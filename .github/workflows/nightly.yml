@@ -32,6 +32,7 @@ jobs:
             client,
             versions,
             clicks,
+            editor-rollouts,
             editor,
           ]
     runs-on: ubuntu-latest

@@ -25,6 +25,7 @@ const PARTS = {
   client: { integration: /./ },
   versions: { 'integration-3.9': /./, 'host-newest': /./ },
   clicks: { ui: /clicks|sample/ },
+  'editor-rollouts': { ui: /rollout/ },
   editor: { ui: /./ },
 };
 

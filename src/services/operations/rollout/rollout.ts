@@ -156,7 +156,8 @@ class Rollout {
     this.remaining = [step, ...this.remaining.slice(1)];
     const change = await resize?.prepareStep(step);
     tracker.signal.throwIfAborted();
-    const command = (this.command = { isRunning: true, over: new AbortController() });
+    const command = { isRunning: true, over: new AbortController() };
+    this.command = command;
     const { signal } = command.over;
     const onStopped = (): void => void (pending.wasDown = true);
     const run = async (): Promise<void> => {
