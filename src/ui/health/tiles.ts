@@ -4,7 +4,7 @@ import { formatCount, measuredText, short, significant } from '../../domain/comm
 import type { Finding } from '../../domain/findings/finding';
 import { UNBALANCED } from '../../domain/findings/thresholds';
 import { servingMembers } from '../../domain/health/monitoring/clientSurvey';
-import { modelEnsemble } from '../../domain/health/monitoring/ensembleModel';
+import { isUnlisted, modelEnsemble } from '../../domain/health/monitoring/ensembleModel';
 import {
   type EnsembleSample,
   roleOf,
@@ -45,10 +45,14 @@ export function buildTiles(
       id: 'quorum',
       title: l10n.t('Quorum'),
       ...describeQuorum(sample, worstOf('quorum')),
-      marks: sample.members.map((member): Tone => {
-        if (serving.includes(member)) return 'healthy';
-        return roleOf(member) === 'unreachable' ? 'error' : 'unknown';
-      }),
+      marks: sample.members
+        .filter(
+          (member) => member.kind === 'answered' || !isUnlisted(member, modelEnsemble(sample)),
+        )
+        .map((member): Tone => {
+          if (serving.includes(member)) return 'healthy';
+          return roleOf(member) === 'unreachable' ? 'error' : 'unknown';
+        }),
     },
     {
       id: 'latency',

@@ -51,6 +51,19 @@ const VOTING_ROLES = ['leader', 'follower', 'standalone', 'connected'];
 export const isVoting = (server: MemberSample): boolean =>
   server.isVoter ?? roleOf(server) !== 'observer';
 
+/**
+ * Whether an address belongs to no member, since each has another. A connect string keeps such an
+ * address after a replacement, and starting that host would give two servers one ID.
+ */
+export const isUnlisted = (
+  server: MemberSample,
+  { list, servers, hidden }: EnsembleModel,
+): boolean =>
+  server.id === undefined &&
+  server.isShared !== true &&
+  list?.members.every(({ id }) => servers.some((one) => one.id === id && !hidden.includes(one))) ===
+    true;
+
 /** The rules look at the same samples again and again. */
 const models = new WeakMap<EnsembleSample, EnsembleModel>();
 

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { EnsembleModel } from '../../health/monitoring/ensembleModel';
-import { hasLeader } from '../../rollout/election';
+import { hasLeader, isServerUp } from '../../rollout/election';
 import { hasMember } from '../../rollout/stages';
 import type { RolloutGoal, RolloutState, RolloutStep } from '../../rollout/state';
 import { isReady, isRecovery, type RolloutDecision } from './decide';
@@ -11,8 +11,8 @@ import { isServing, type PendingAction } from './liveState';
 //
 //   watching ◀──▶ deciding ──▶ authorizing ──▶ acting ──▶ deciding …
 //
-// Any failure ends a restart. A resize first passes through `repairing`, which then takes the place
-// of `deciding`, and only restores a lost quorum or stops a new server that has other data.
+// Any failure ends a rollout, through `repairing`, which then takes the place of `deciding`. It waits
+// for an election. In a resize, it also restores a lost quorum or stops a new server with other data.
 
 /** How long a refusal before the first step, or the need for a recovery, must last to be believed. */
 const PATIENCE_MS = 2_000;
@@ -245,7 +245,8 @@ const whileRepairing: Handler<'repairing'> = (phase, { since }, sample, now) => 
   const { decision, state, model } = sample;
   if (!model.hasQuorum || !hasLeader(state)) {
     // An election may yet restore the quorum by itself.
-    if (isRecovery(decision) && now - since > PATIENCE_MS && countTries(phase, decision.step) === 0)
+    const mayRecover = phase.rules.isResize && now - since > PATIENCE_MS;
+    if (mayRecover && isRecovery(decision) && countTries(phase, decision.step) === 0)
       return authorize(phase, decision.step);
     return now - since > SETTLE_MS ? endFailed(phase) : [phase, POLL];
   }
@@ -267,7 +268,8 @@ const whileRepairing: Handler<'repairing'> = (phase, { since }, sample, now) => 
 
 function fail(phase: RolloutPhase, sample: RolloutSample, now: number, reason: string): Transition {
   const { failure, taken, rules } = phase;
-  if (failure || !rules.isResize || taken.length === 0 || sample.isCommandRunning)
+  const isElecting = !hasLeader(sample.state) && sample.state.some(isServerUp);
+  if (failure || !(rules.isResize || isElecting) || taken.length === 0 || sample.isCommandRunning)
     return endFailed(phase, reason);
   return [resume({ ...phase, failure: { reason, after: taken.length } }, now, 0), POLL];
 }

@@ -147,7 +147,10 @@ export function decideStep(input: DecisionInput): RolloutDecision {
     if (status === 'outside' && !isSameList(list, membership)) return true;
     return !hasMember(goal.membership, id) || !hasMember(membership, id);
   };
-  const excused = [...model.absent, ...model.hidden].filter(({ id }) => isExcused(id));
+  // A server that runs without telling its ID may be a replaced host that has come back.
+  const excused = [...model.absent, ...model.hidden].filter(
+    ({ id, kind }) => isExcused(id) && (id !== undefined || kind !== 'notServing'),
+  );
   const isMidway = excused.length + model.disagreements.length + model.nonVoting.length > 0;
   if (!isMidway) return objectTo(judgeClaims(input)) ?? next;
   // The faults of a server that is about to stop don't block the step.

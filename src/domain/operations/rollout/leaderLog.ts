@@ -6,7 +6,8 @@ import type { RolloutEvidence } from './progress';
 export class LeaderLog {
   evidence: RolloutEvidence = { durationMs: 0, leaderChanges: 0, longestLeaderlessMs: 0 };
   private startedAt: number | undefined;
-  private leaderlessAt: number | undefined;
+  private ledAt: number | undefined;
+  private hadQuorum = true;
   private epoch: number | undefined;
 
   /** @param at when the sample was taken, in milliseconds */
@@ -15,12 +16,18 @@ export class LeaderLog {
     // Each leader begins an epoch, even if it also led the last one.
     const epoch = model.hasQuorum ? readEpoch(model) : undefined;
     const isNew = epoch !== undefined && epoch > (this.epoch ?? Infinity);
+    // The leader was lost, and the next one began, somewhere between two samples that had one.
+    const isGap = isNew || !this.hadQuorum || !model.hasQuorum;
     this.evidence = {
       durationMs: at - (this.startedAt ??= at),
       leaderChanges: leaderChanges + Number(isNew),
-      longestLeaderlessMs: Math.max(longestLeaderlessMs, at - (this.leaderlessAt ?? at)),
+      longestLeaderlessMs: Math.max(
+        longestLeaderlessMs,
+        isGap ? at - (this.ledAt ?? this.startedAt) : 0,
+      ),
     };
     if (isNew || this.epoch === undefined) this.epoch = epoch;
-    this.leaderlessAt = model.hasQuorum ? undefined : (this.leaderlessAt ?? at);
+    this.hadQuorum = model.hasQuorum;
+    if (model.hasQuorum && model.leader) this.ledAt = at;
   }
 }

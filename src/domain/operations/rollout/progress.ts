@@ -24,7 +24,7 @@ export interface StabilityWatch {
 export interface RolloutEvidence {
   readonly durationMs: number;
   readonly leaderChanges: number;
-  /** The longest time from a sample without a leader to the next with one. Zero if there was none. */
+  /** An upper bound: the longest time from a leader's last sample to the next one's first. Zero if there was none. */
   readonly longestLeaderlessMs: number;
 }
 

@@ -17,13 +17,11 @@ import type { RolloutOptions } from './options';
 export function listEvidence({ ending, carriedOut, evidence }: RolloutOutcome): RolloutFact[] {
   if (ending !== 'done' || carriedOut === 0) return [];
   const { durationMs, leaderChanges, longestLeaderlessMs } = evidence;
-  // The samples are too far apart for more digits, and can miss a short election.
+  // The samples are too far apart for more digits.
   const leaderless =
     longestLeaderlessMs > 0
-      ? formatLongTime(Math.ceil(longestLeaderlessMs / 100) / 10)
-      : leaderChanges > 0
-        ? l10n.t('too short to measure')
-        : l10n.t('none observed');
+      ? `≤ ${formatLongTime(Math.ceil(longestLeaderlessMs / 100) / 10)}`
+      : l10n.t('none observed');
   return [
     { title: l10n.t('Duration'), value: formatLongTime(Math.ceil(durationMs / 1000)) },
     { title: l10n.t('Leader changes'), value: `${leaderChanges}` },

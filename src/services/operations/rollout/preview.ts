@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import {
   advance,
   firstPhase,
@@ -36,11 +37,18 @@ export async function previewRollout(
   const lock = await new RolloutLock(options, tracker.observer, 0).inspect();
   const from = state.find(({ status }) => status === 'leading')?.list ?? goal.membership;
   const degraded = describeDegraded(goal, remaining);
+  const { added, removed } = options.resize?.change ?? {};
+  const dead = added?.size
+    ? state.find(({ id, status }) => removed?.has(id) && status === 'down')
+    : undefined;
   const warnings = [
     degraded,
     remaining.length > 0 && degraded.length === 0 ? describeLeftOut(goal, isResize) : [],
     describeHung(state, goal),
     describeRisks(remaining),
+    dead && remaining.some(({ consent }) => consent === 'outage')
+      ? l10n.t('Replacing server {0} takes no outage (in zkw, --replace {0}=HOST).', dead.id)
+      : [],
     mixedListsWarning(from, goal) ?? [],
   ].flat();
   // A plain restart doesn't recover a quorum.

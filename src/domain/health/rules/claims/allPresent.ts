@@ -2,7 +2,12 @@ import * as l10n from '@vscode/l10n';
 import { capitalize } from '../../../common/language';
 import { majority } from '../../../common/quorum';
 import type { RuleFinding } from '../../../findings/rule';
-import { type EnsembleModel, isVoting, modelEnsemble } from '../../monitoring/ensembleModel';
+import {
+  type EnsembleModel,
+  isUnlisted,
+  isVoting,
+  modelEnsemble,
+} from '../../monitoring/ensembleModel';
 import { type MemberSample, roleOf, sampleOf } from '../../monitoring/ensembleSample';
 import type { MemberList } from '../../monitoring/selfReport';
 import { memberAddresses, nameServers } from '../../monitoring/serverNames';
@@ -91,8 +96,11 @@ const describeNoSpare = ({ voters, observers }: EnsembleModel): RuleFinding => (
 const lacksVoters = ({ counted, voters }: EnsembleModel): boolean => (counted ?? voters) < voters;
 
 /** Returns the voters that are out. A dead address that no member needs is not one of them. */
-export function missingVoters({ absent, present, voters }: EnsembleModel): MemberSample[] {
-  return absent.filter(isVoting).filter(({ isVoter }) => isVoter === true || present < voters);
+export function missingVoters(model: EnsembleModel): MemberSample[] {
+  const { absent, present, voters } = model;
+  return absent
+    .filter((server) => isVoting(server) && !isUnlisted(server, model))
+    .filter(({ isVoter }) => isVoter === true || present < voters);
 }
 
 function describeReducedQuorum(

@@ -3,7 +3,12 @@ import { formatTime } from '../../../common/time';
 import type { RuleFinding } from '../../../findings/rule';
 import { CLAIM_MS, SLOW_COMMIT, SUSTAINED_SAMPLES } from '../../../findings/thresholds';
 import { hasCommitInEpoch, highestZxid, zxidOf } from '../../monitoring/disagreements';
-import { isVoting, modelEnsemble } from '../../monitoring/ensembleModel';
+import {
+  type EnsembleModel,
+  isUnlisted,
+  isVoting,
+  modelEnsemble,
+} from '../../monitoring/ensembleModel';
 import {
   failsWith,
   selfReportOf,
@@ -45,7 +50,9 @@ export function judgeServing(input: ClaimInput): Judgment {
     ...reported.map(describeAbsence),
     ...rejections,
     ...(isStalled ? stuck.map(describeStuck) : []),
-    ...(dead.length > 0 || (stuck.length > 0 && !isStalled) ? [describeSilence(dead, stuck)] : []),
+    ...(dead.length > 0 || (stuck.length > 0 && !isStalled)
+      ? [describeSilence(dead, stuck, model)]
+      : []),
   ];
   if (faults.length > 0) return violated(...faults);
   if (silent.length > 0) return unsettled();
@@ -63,8 +70,17 @@ const describeStuck = (server: MemberSample): string =>
 function describeSilence(
   dead: readonly MemberSample[],
   stuck: readonly MemberSample[],
+  model: EnsembleModel,
 ): RuleFinding {
   const all = [...dead, ...stuck];
+  const retire = dead
+    .filter((server) => isUnlisted(server, model))
+    .map((server) => ({
+      text: l10n.t(
+        'No member has the address {0}. If that server was removed or replaced, it must not run: take it out of your connect strings.',
+        listAddresses([server]),
+      ),
+    }));
   return {
     severity: 'warning',
     title: l10n.t('Clients get no answer from {0}', nameServers(all)),
@@ -74,7 +90,7 @@ function describeSilence(
     cause: all.every((server) => failsWith(server, 'timeout'))
       ? l10n.t('Possible causes: a paused process, or no free file descriptors.')
       : undefined,
-    remedy: adviseOn(all),
+    remedy: [...retire, ...adviseOn(all)],
     servers: memberAddresses(all),
   };
 }

@@ -4,7 +4,12 @@ import { formatTime } from '../../../common/time';
 import type { RuleGap, RuleOutcome, RuleResult, RuleStep } from '../../../findings/rule';
 import { CLAIM_MS, ELECTION_MS, FLAPPING_LOSSES } from '../../../findings/thresholds';
 import { displayName } from '../../../znodes/displayName';
-import { isVoting, modelEnsemble, type EnsembleModel } from '../../monitoring/ensembleModel';
+import {
+  isUnlisted,
+  isVoting,
+  modelEnsemble,
+  type EnsembleModel,
+} from '../../monitoring/ensembleModel';
 import {
   type EnsembleSample,
   failsWith,
@@ -54,7 +59,9 @@ export function quorumLost(observations: ServerObservations): RuleResult {
   if (quorum.hasQuorum || isElecting(samples)) return [];
   const [only, ...others] = sample.members;
   if (only && others.length === 0) return [describeOutsider(only)];
-  const voters = sample.members.filter(isVoting);
+  const voters = sample.members.filter(
+    (one) => isVoting(one) && !isUnlisted(one, modelEnsemble(sample)),
+  );
   const down = voters.filter((member) => member.kind === 'unreachable' && !isRunning(member));
   const running = voters.filter(isRunning).length;
   const isEnough = running >= (quorum.needed ?? quorum.voters);

@@ -178,8 +178,10 @@ describe('after a step, a rollout', () => {
 describe('without a quorum', () => {
   const LOSS = 'failed Server 3 went down unexpectedly.';
 
-  it('a restart touches nothing', () => {
-    expect(acting().feed(NO_QUORUM)).toBe(LOSS);
+  it('a restart waits for the election, and touches nothing', () => {
+    expect(acting().hold(NO_QUORUM)).toEqual([12, LOSS]);
+    const { feed } = acting();
+    expect([feed(NO_QUORUM), feed()]).toEqual(['poll', LOSS]);
     expect(start().hold(NO_QUORUM)[1]).toBe('failed The ensemble lost its quorum.');
   });
 

@@ -42,7 +42,7 @@ it('names the versions after an upgrade, including a server that it missed', () 
 
 it('rounds the time without a leader up, and never reports it as zero', () => {
   const values = (result: RolloutOutcome) => listEvidence(result).map(({ value }) => value);
-  expect(values(outcome())).toEqual(['2.2 min', '1', '1.3 s']);
-  const evidence = { durationMs: 9_000, leaderChanges: 1, longestLeaderlessMs: 0 };
-  expect(values(outcome({ evidence }))).toEqual(['9 s', '1', 'too short to measure']);
+  expect(values(outcome())).toEqual(['2.2 min', '1', '≤ 1.3 s']);
+  const evidence = { durationMs: 9_000, leaderChanges: 0, longestLeaderlessMs: 0 };
+  expect(values(outcome({ evidence }))).toEqual(['9 s', '0', 'none observed']);
 });
