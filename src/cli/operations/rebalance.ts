@@ -1,6 +1,7 @@
 import { createInterface } from 'node:readline';
 import * as l10n from '@vscode/l10n';
 import { isProblems, joinMessages } from '../../domain/common/problem';
+import { modelEnsemble } from '../../domain/health/monitoring/ensembleModel';
 import { type Command, parsePrefix } from '../../domain/operations/balance/closeCommand';
 import { reportsDangers } from '../../domain/operations/balance/danger';
 import { INCLUDABLE, type Includable } from '../../domain/operations/balance/protection';
@@ -112,6 +113,10 @@ async function run(connection: string, values: Values): Promise<number> {
     if (settings.measureMs) progress.startTimed(l10n.t('Measuring requests'), settings.measureMs);
     const input = await readPlanInput(reader, settings);
     progress.stop();
+    for (const server of modelEnsemble(input.survey.sample).absent)
+      printError(
+        l10n.t('Server {0} doesn’t respond, and is left out.', server.id ?? server.address),
+      );
     const plan = planRebalance(input);
     const methods = listCloseMethods(input.survey.sample);
     const hint = l10n.t('to act, add {0}', methods.map((one) => METHOD_FLAGS[one]).join(' | '));

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { UserError } from '../../../base/userError';
 import {
   describeMemberChange,
   formatLines,
@@ -162,11 +163,17 @@ export async function startRollout(services: Services, choices: RolloutChoices):
     detail: joinPreview(paragraphs),
     actions: actions.filter((action) => action !== false),
   });
-  const again = (change: Partial<RolloutChoices>) =>
-    startRollout(services, { ...choices, connectionId, request, way, ...change });
+  const again = async (change: Partial<RolloutChoices>) => {
+    // Otherwise these answers would be applied to whichever connection is open.
+    if (!sessions.get(connectionId))
+      throw new UserError(l10n.t('Connect to a ZooKeeper ensemble first.'));
+    await startRollout(services, { ...choices, connectionId, request, way, ...change });
+  };
   if (answer === 'health') await showHealth();
-  if (answer === 'access')
+  if (answer === 'access') {
     await vscode.commands.executeCommand(Commands.connectionEdit, { connectionId, remedy });
+    if (connections.find(connectionId)?.readOnly === false) await again({});
+  }
   if (answer === 'gone') await again({ request: { ...request, gone: [...gone, ...missing] } });
   if (answer === 'servers') await again({ only: await askServers(ui, title, preview) });
   if (answer !== 'start') return;

@@ -122,7 +122,9 @@ export function adminServerOpen(observations: ServerObservations): RuleOutcome[]
         ),
     remedy: [
       {
-        text: l10n.t('Block its port in the firewall, or bind it to loopback in zoo.cfg.'),
+        text: l10n.t(
+          'Block its port in the firewall, or bind it to loopback in zoo.cfg. Monitoring and rebalancing then need mntr, cons and dump in 4lw.commands.whitelist.',
+        ),
         command: 'admin.serverAddress=127.0.0.1',
       },
       ...(servesData
