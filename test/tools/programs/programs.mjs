@@ -120,7 +120,10 @@ export const PROGRAMS = {
   Curator: {
     find: inShell('test -r /usr/share/java/curator-recipes.jar && javac -version'),
     debian: 'libcurator-recipes-java default-jdk-headless',
-    usedBy: ['applications/curator'],
+    usedBy: [
+      ...['zkwRestart.test: under load', 'zkwMembers.test: under load'],
+      ...['curator.long.test', 'restart.long.test', 'members.long.test', 'pods.long.test'],
+    ],
   },
   Prometheus: {
     find: onPath('prometheus', 'promtool'),
