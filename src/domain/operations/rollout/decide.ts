@@ -207,7 +207,7 @@ export function decideRestart(
     skipped: listSkipped(state, model, membership),
   } as const;
   const decision = decideStep({ samples, state, goal, startable: [], fileless });
-  // Like the gate, this has nobody to ask.
+  // A forecast gets no consent, so it refuses as the unattended gate does.
   const reasons = decision.kind === 'step' ? describeDegraded(goal, [decision.step]) : [];
   return reasons.length > 0 ? { kind: 'unsafe', reasons } : decision;
 }
