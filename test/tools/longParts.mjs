@@ -1,5 +1,5 @@
 // @ts-check
-/** Divides `npm run test:long` into parts that each take at most 30 minutes on two cores. */
+/** Divides `npm run test:long` into parts. Split one that takes over 30 minutes on two cores. */
 
 import { SUITES, UI_FEATURES } from './suites.mjs';
 
