@@ -122,6 +122,20 @@ export const documents = (scene: () => Scene) =>
       await workbench.tab('doomed').locator('.strikethrough').waitFor();
     });
 
+    longIt('stops striking through a hidden tab when its znode is back', async () => {
+      await kazoo.create('/docs/back/revived', 'old', { makepath: true });
+      await tree.expand('Reader', 'docs', 'back');
+      await tree.doubleClick('Reader', 'docs', 'back', 'revived');
+      await expect.poll(text).toBe('old');
+      await kazoo.delete('/docs/back', { recursive: true });
+      const mark = workbench.tab('revived').locator('.strikethrough');
+      await mark.waitFor();
+      await open('binary');
+      await kazoo.create('/docs/back/revived', 'new', { makepath: true });
+      await mark.waitFor({ state: 'detached' });
+      await kazoo.delete('/docs/back', { recursive: true });
+    });
+
     longIt('decodes a GBK value after the user chooses its encoding', async () => {
       const { page, quickInput } = workbench;
       await open('gbk');

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { Throttle } from '../../../base/async';
-import { DisposableOwner } from '../../../base/disposable';
+import { DisposableOwner, type Disposable } from '../../../base/disposable';
 import type { AclEntry } from '../../../domain/znodes/acl';
 import { isWithin, SYSTEM, type ZPath } from '../../../domain/znodes/path';
 import type { ZnodeStat } from '../../../domain/znodes/stat';
@@ -52,6 +52,11 @@ interface OpenZnode {
   written?: { readonly mzxid: bigint; readonly mtime: number };
   /** The last known ACL, so that a save can re-create a deleted znode with the same permissions. */
   acl?: { readonly czxid: bigint; readonly aversion: number; readonly entries: Promise<Acl> };
+  /**
+   * Held while the znode is deleted. VS Code doesn't watch a hidden tab, and would keep striking
+   * through the tab and the tree's row after the znode is back.
+   */
+  returnWatch?: Disposable | undefined;
   /** The mzxid of the data that was last read. */
   readAt?: bigint;
   /** Whether the data at this mzxid is editable as rendered. */
@@ -93,7 +98,7 @@ export class ZnodeFileSystem extends DisposableOwner implements vscode.FileSyste
       if (readAt !== undefined && readAt !== stat?.mzxid) this.reload(uri);
     };
     this.watches = this.store.add(new DocumentWatches(sessions, changed, watching));
-    this.store.add(onDidCloseZnodeDocument((uri) => this.known.delete(uri.toString())));
+    this.store.add(onDidCloseZnodeDocument((uri) => this.forget(uri)));
     this.store.add(sessions.onDidChangeZnodes((burst) => this.onChanges(burst)));
     this.placeholders = this.store.add(new ErrorPlaceholders(SCHEME, sessions, changed));
   }
@@ -153,7 +158,7 @@ export class ZnodeFileSystem extends DisposableOwner implements vscode.FileSyste
     return new vscode.Disposable(() => {
       watch.dispose();
       // Keep the state of a document that is open but hidden.
-      if (!findDocument(uri)) this.known.delete(uri.toString());
+      if (!findDocument(uri)) this.forget(uri);
     });
   }
 
@@ -334,11 +339,24 @@ export class ZnodeFileSystem extends DisposableOwner implements vscode.FileSyste
     );
   }
 
+  private forget(uri: vscode.Uri): void {
+    this.watchForReturn(uri, false);
+    this.known.delete(uri.toString());
+  }
+
+  private watchForReturn(uri: vscode.Uri, isDeleted: boolean): void {
+    const known = this.known.get(uri.toString());
+    if (!known) return;
+    known.returnWatch?.dispose();
+    known.returnWatch = isDeleted && findDocument(uri) ? this.watches.watch(uri) : undefined;
+  }
+
   private onChanges({ connectionId, changes }: SessionChanges): void {
     const events: vscode.FileChangeEvent[] = [];
     for (const { path, type } of changes) {
       if (type === 'children' || type === 'stat') continue;
       const uri = znodeUri(connectionId, path);
+      if (type === 'deleted' || type === 'created') this.watchForReturn(uri, type === 'deleted');
       if (type === 'deleted') events.push({ type: vscode.FileChangeType.Deleted, uri });
       else if (type === 'created') events.push({ type: vscode.FileChangeType.Created, uri });
       else this.reloads.run(uri.toString(), () => this.reload(uri));
