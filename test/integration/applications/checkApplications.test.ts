@@ -116,7 +116,7 @@ describe('the application check', () => {
       const early = await zkw(['check', '--data', folder, '--at', '2026-12-25T21:20:00.981Z']);
       const late = await zkw(['check', '--data', folder, '--at', '2026-12-25T21:25:26.345Z']);
       expect([early.code, late.code]).toEqual([0, 1]);
-      expect(late.stdout).toContain('Lock /locks/orders has been blocked for 5 min');
+      expect(late.stdout).toContain('A contender for /locks/orders has waited 5 min');
     } finally {
       rmSync(folder, { recursive: true });
     }

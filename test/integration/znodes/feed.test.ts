@@ -122,13 +122,14 @@ it('groups what a session registered, and names holders by value or by session',
   for (const port of [80, 81, 82])
     await other.create(`/app/s${port}/10.0.1.11:${port}`, '', EPHEMERAL);
   await other.create('/app/leader/n_0000000000', 'app-0', EPHEMERAL);
+  await other.create('/app/status', '', EPHEMERAL);
   await kazoo.create('/app/leader/n_0000000001', '', EPHEMERAL);
   await kazoo.create('/app/s80/10.0.1.12:80', '', EPHEMERAL);
   const { lines } = await watch('/app');
   await other.close();
   expect((await lines()).slice(1).sort()).toEqual([
     '/app/leader: app-0 → 10.0.1.12:80',
-    '10.0.1.11 left: 3 services',
+    '10.0.1.11 left: 3 services and 1 more',
   ]);
 });
 

@@ -87,6 +87,7 @@ export const history = (scene: () => Scene) =>
           expect.stringMatching(/^Watching \/shop\/timeout;/),
           expect.stringMatching(`^/shop/timeout changed · 45 → 60 · ${WHEN} · by you$`),
           expect.stringMatching(`^/shop/timeout: 30 → 45 ${WHEN}$`),
+          expect.stringMatching(/^Show History of All Znodes/),
         ]);
       await row('by you').click();
       await expectDiff('45', '60');
@@ -131,9 +132,10 @@ export const history = (scene: () => Scene) =>
         await other.close();
       }
       await expect.poll(() => tree.description('Local', 'a-feed', 'lock')).toBe('lock · app-1');
-      await showHistory('a-feed');
+      await showHistory('a-feed', 'lock');
       await row('/a-feed/lock: app-0 → app-1').waitFor();
-      await row('Watching /a-feed').waitFor();
+      await row('Show History of All Znodes').click();
+      await row('Watching /;').waitFor();
       await kazoo.create('/a-feed/services/size', '47');
       await row('size created: 47').waitFor();
       await row('10.0.1.11:80 left').click();
@@ -186,6 +188,7 @@ export const history = (scene: () => Scene) =>
           expect.stringMatching(/^\/shop\/payments deleted with 2 more /),
           expect.stringMatching(/^\/shop\/payments\/limits changed /),
           ...Array<unknown>(3).fill(expect.stringMatching(/ created /)),
+          expect.stringMatching(/^Show History of All Znodes/),
         ]);
       await row('limits').click();
       await expectDiff('daily=100', 'daily=500');

@@ -458,10 +458,7 @@ export const subtrees = (scene: () => Scene) =>
       const { sideBar } = workbench;
       const config = await sideBar.rowByPath('Local', 'config');
       await workbench.contextMenu(config, 'Subtree', 'Fork into Sandbox');
-      // A child of /config was deleted, so its sequence counter can't be reproduced.
-      const warning = await Dialog.find(workbench.page);
-      expect(await warning.text()).toContain('Sequence counters are not preserved under /config');
-      await warning.press('Copy');
+      // A child of /config was deleted, but none is sequential, so there is nothing to ask.
       await workbench.notifications.find('Copied 3 znodes of /config from Local into the sandbox.');
       await sideBar.expand('Sandbox', 'config');
       await expect.poll(() => sideBar.childrenOf('Sandbox', 'config')).toContain('search');

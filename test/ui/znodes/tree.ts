@@ -32,9 +32,9 @@ async function createData(kazoo: Kazoo): Promise<void> {
   await kazoo.setAcl('/closed', [NO_READ]);
   await kazoo.createMany('/wide/item-', 1_000);
   await kazoo.create('/lock');
-  for (const uuid of UUIDS) {
+  for (const [at, uuid] of UUIDS.entries()) {
     const path = `/lock/_c_${uuid}-lock-`;
-    await kazoo.create(path, '10.0.0.1', { sequence: true, ephemeral: true });
+    await kazoo.create(path, `10.0.0.${at + 1}`, { sequence: true, ephemeral: true });
   }
 }
 
@@ -149,12 +149,12 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
 
     longIt('marks the lock holder, and its successor when the lock is released', async () => {
       await tree.expand('Local', 'lock');
-      const first = '…lock-0000000000';
-      const second = '…lock-0000000001';
-      await expect.poll(() => tree.description('Local', 'lock', first)).toBe('10.0.0.1 · holder');
-      await expect.poll(() => tree.description('Local', 'lock', second)).toMatch(/ · waiting \d/);
+      const first = '10.0.0.1';
+      const second = '10.0.0.2';
+      await expect.poll(() => tree.description('Local', 'lock', first)).toBe('holder');
+      await expect.poll(() => tree.description('Local', 'lock', second)).toMatch(/^waiting \d/);
       await kazoo.delete(`/lock/_c_${UUIDS[0] ?? ''}-lock-0000000000`);
-      await expect.poll(() => tree.description('Local', 'lock', second)).toBe('10.0.0.1 · holder');
+      await expect.poll(() => tree.description('Local', 'lock', second)).toBe('holder');
     });
 
     longIt('shows the single-row menu after the selected znodes are deleted', async () => {

@@ -92,11 +92,7 @@ async function describeRecipe(
   if (!isEphemeral(stat))
     return { facts: [l10n.t('persistent'), l10n.t('blocks the lock')], status: 'problem' };
   const { id, ...owner } = await identify(path, tree);
-  const named = (role: Description): Description => ({
-    ...role,
-    ...owner,
-    facts: facts(id, ...role.facts),
-  });
+  const named = (role: Description): Description => ({ ...role, ...owner, label: id });
   if (holders.includes(name))
     return named({ facts: [isElection ? l10n.t('leader') : l10n.t('holder')], status: 'holder' });
   if (isElection) return named({ facts: [l10n.t('candidate')] });
@@ -140,7 +136,7 @@ async function describeSemaphore(
   }
   if (folder === 'leases' && holders.includes(name)) {
     const { id, ...owner } = await identify(path, tree);
-    return { ...owner, facts: facts(id, l10n.t('holder')), status: 'holder' };
+    return { ...owner, label: id, facts: [l10n.t('holder')], status: 'holder' };
   }
   const stat = await tree.stat(path);
   return stat && describeWaiter(tree.age(stat.ctime));

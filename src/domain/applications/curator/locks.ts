@@ -137,10 +137,11 @@ export function lockBlocked(locks: readonly BlockedLock[]): RuleFinding[] {
     const name = nameFirst(group.map(({ path }) => path));
     return {
       severity: isPermanent ? 'error' : first.mayBeElection ? 'info' : 'warning',
-      title: first.mayBeElection
-        ? l10n.t('A contender for {0} has waited {1}', name, waited)
-        : l10n.t('Lock {0} has been blocked for {1}', name, waited),
-      shortTitle: l10n.t('Lock is blocked'),
+      // Only the waiter's time is known. A live holder may have taken over a moment ago.
+      title: isPermanent
+        ? l10n.t('Lock {0} has been blocked for {1}', name, waited)
+        : l10n.t('A contender for {0} has waited {1}', name, waited),
+      shortTitle: isPermanent ? l10n.t('Lock is blocked') : l10n.t('Long wait'),
       evidence: l10n.t(
         'Waiters: {0}. {1} has waited {2} behind {3}.',
         formatCount(group.reduce((sum, { waiterCount }) => sum + waiterCount, 0)),
@@ -165,7 +166,9 @@ function explain({ cause }: BlockedLock, sessions: string): Pick<RuleFinding, 'c
         l10n.t('If this is a leader election, waiting is normal.'),
       ),
       remedy: [
-        l10n.t("Take a thread dump of the holder's process. It may be waiting for its own lock."),
+        l10n.t(
+          "If the holder doesn't change, take a thread dump of its process. It may be waiting for its own lock.",
+        ),
         l10n.t(
           "If the holder is stuck, restart its process. Don't delete its znode: two processes would then hold the lock.",
         ),

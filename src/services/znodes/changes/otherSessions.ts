@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import type { Hazard } from '../../../domain/applications/common/hazard';
-import { listNames } from '../../../domain/applications/common/text';
+import { listNames, sentences } from '../../../domain/applications/common/text';
 import { classifyEphemeral } from '../../../domain/applications/curator/contenders';
 import { groupBy } from '../../../domain/common/groupBy';
 import { displayName, summarizePaths } from '../../../domain/znodes/displayName';
@@ -47,13 +47,12 @@ export function findSessionHazards(
       application: 'ZooKeeper',
       severity: 'warning',
       path,
-      effect: isLock
-        ? l10n.t(
-            'Session {1} owns {0} and may not notice this change. A lock or election could get two holders.',
-            names,
-            owners,
-          )
-        : l10n.t('Session {1} owns {0} and may not notice this change.', names, owners),
+      effect: sentences(
+        ids.size > 1
+          ? l10n.t('Sessions {1} own {0} and may not notice this change.', names, owners)
+          : l10n.t('Session {1} owns {0} and may not notice this change.', names, owners),
+        isLock && l10n.t('A lock or election could get two holders.'),
+      ),
       remedy: l10n.t('To remove an ephemeral znode safely, stop its client.'),
     };
   });

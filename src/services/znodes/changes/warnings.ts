@@ -103,7 +103,12 @@ export async function findWarnings(changes: ResolvedChanges): Promise<Warnings<W
   for (const { path, acl, interimAcl, nextSequence: original = 0 } of changes.creates) {
     const children = newChildren.get(path) ?? [];
     if (children.length > 0 && isDenied(interimAcl ?? acl)) warnings.add('createDenied', path);
-    if (original > children.length || isAhead(children, 0)) warnings.add('sequenceReset', path);
+    // Deleting any child advances the counter, but a folder of plain names has no use for it.
+    const mayCount =
+      children.length === 0 ||
+      children.some((child) => parseSequence(baseName(child)) !== undefined);
+    if ((mayCount && original > children.length) || isAhead(children, 0))
+      warnings.add('sequenceReset', path);
   }
   for (const path of findUndeletable(changes)) warnings.add('deleteDenied', path);
   return warnings;

@@ -90,10 +90,14 @@ function describeGroup(changes: readonly FeedChange[], feed: Namer): string {
   const znodes = changes.map(subjectOf);
   const name =
     nameSession(znodes, feed.options) ?? nameOwner(znodes[0]?.stat?.ephemeralOwner ?? 0n, feed);
-  const count = formatCount(znodes.length);
-  const what = znodes.every((znode) => labelInstance(znode, feed.options))
-    ? l10n.t('{0} services', count)
-    : l10n.t('{0} znodes', count);
+  const count = znodes.filter((znode) => labelInstance(znode, feed.options)).length;
+  const services = l10n.t('{0} services', formatCount(count));
+  const what =
+    count < 2
+      ? l10n.t('{0} znodes', formatCount(znodes.length))
+      : count < znodes.length
+        ? l10n.t('{0} and {1} more', services, formatCount(znodes.length - count))
+        : services;
   return changes[0]?.type === 'created'
     ? l10n.t('{0} joined: {1}', name, what)
     : l10n.t('{0} left: {1}', name, what);

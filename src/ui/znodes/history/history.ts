@@ -311,6 +311,7 @@ export class History extends DisposableOwner {
         ...(isLive ? [this.createFolderRow(scope)] : []),
         ...changes,
         ...(log?.isCut ? [this.createOlderRow()] : []),
+        ...(top === ROOT ? [] : [this.createRootRow()]),
       ],
       context: {
         chroot,
@@ -338,6 +339,18 @@ export class History extends DisposableOwner {
         this.chosen.set(selected.session.id, folder);
         await this.load(selected, filter);
       },
+    };
+  }
+
+  /** The button in the tree's title bar takes the focused row, which is often too narrow a scope. */
+  private createRootRow(): ActionRow<Scope> {
+    return {
+      kind: 'action',
+      id: 'root',
+      icon: 'list-tree',
+      label: l10n.t('Show History of All Znodes'),
+      description: '',
+      run: ({ selected, filter }) => this.load({ ...selected, path: ROOT }, filter),
     };
   }
 

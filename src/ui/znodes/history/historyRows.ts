@@ -43,6 +43,7 @@ const LOGGED_TYPES: Partial<Record<ChangeKind, PastChange['type']>> = {
   setData: 'setData',
   create: 'create',
   delete: 'delete',
+  setAcl: 'setACL',
 };
 
 /** Merges the sources, newest first. A change that is both journaled and logged gets one row. */
@@ -73,6 +74,18 @@ export function affects({ kind, paths }: UndoEntry, top: ZPath): boolean {
   const isRecursive = kind !== 'setData' && kind !== 'create';
   const written = kind === 'copy' ? paths.slice(1) : paths;
   return written.some((path) => isWithin(path, top) || (isRecursive && isWithin(top, path)));
+}
+
+/**
+ * Whether a write can be part of a journaled change. An undo removes its change from the journal,
+ * and the writes of that change must not pass for those of an earlier one.
+ */
+export function mayHaveWritten(entry: UndoEntry, type: PastChange['type'], path: ZPath): boolean {
+  const { kind, paths } = entry;
+  if ((LOGGED_TYPES[kind] ?? type) !== type) return false;
+  if (type !== 'delete' || kind === 'sync' || kind === 'restore') return affects(entry, path);
+  const deleted = kind === 'delete' ? paths : kind === 'move' ? paths.slice(0, 1) : [];
+  return deleted.some((root) => isWithin(path, root));
 }
 
 /** The rows nested under a row. */
@@ -109,8 +122,7 @@ function matchJournal(
     const owner = journal.find(
       ({ entry: { start } }) => start?.sessionId === session && start.lastZxid < zxid,
     );
-    if (!owner || (LOGGED_TYPES[owner.entry.kind] ?? type) !== type) continue;
-    if (!affects(owner.entry, rebasePath(path, chroot, ROOT))) continue;
+    if (!owner || !mayHaveWritten(owner.entry, type, rebasePath(path, chroot, ROOT))) continue;
     // A repeated write belongs to a later change that was undone, which removed its entry.
     const write = `${owner.id} ${type} ${path}`;
     if (matchedWrites.has(write)) continue;

@@ -14,7 +14,7 @@ import {
 import type { RecordedFeed } from '../../../services/znodes/feed/sessionFeeds';
 import { feedSourceOf, feedSourcePath, thinFeed } from '../../../services/znodes/feed/thinFeed';
 import type { UndoEntry } from '../../../services/znodes/undo/journal';
-import { affects, type SeenRow } from './historyRows';
+import { affects, mayHaveWritten, type SeenRow } from './historyRows';
 
 /** VS Code redraws all rows on each update. The filter reaches the older ones. */
 const MAX_ROWS = 300;
@@ -22,6 +22,7 @@ const MAX_PATH_LENGTH = 60;
 /** A source with more rows than this is busy, and keeps only its newest ones at the top level. */
 const MAX_QUIET_ROWS = 10;
 const UNFOLDED_ROWS = 2;
+const WRITE_TYPES = { created: 'create', deleted: 'delete', dataChanged: 'setData' } as const;
 
 interface SeenQuery {
   readonly top: ZPath;
@@ -60,7 +61,15 @@ export function listSeenRows(
       return filter === '' || ended.length > 0;
     }
     const { path, time, type, isOurs } = event;
-    const entry = isOurs && entries.find((other) => other.time <= time && affects(other, path));
+    const entry =
+      isOurs &&
+      entries.find(
+        (other) =>
+          other.time <= time &&
+          (type === 'childrenChanged'
+            ? affects(other, path)
+            : mayHaveWritten(other, WRITE_TYPES[type], path)),
+      );
     // A repeated write belongs to a later change that was undone, which removed its entry.
     const write = entry && `${entry.id} ${type} ${path}`;
     if (write && !matched.has(write)) {
@@ -101,7 +110,9 @@ function foldBusySources(rows: readonly SeenRow[], events: readonly FeedEvent[])
     const below = own.slice(UNFOLDED_ROWS);
     const [newest] = below;
     if (!newest || own.length <= MAX_QUIET_ROWS) continue;
-    const path = displayName(maskUrlNames(feedSourcePath(newest.event)), MAX_PATH_LENGTH);
+    const isOneZnode = below.every(({ event }) => event.path === newest.event.path);
+    const place = isOneZnode ? newest.event.path : feedSourcePath(newest.event);
+    const path = displayName(maskUrlNames(place), MAX_PATH_LENGTH);
     const text = l10n.t('{0}: {1} earlier changes', path, formatCount(below.length));
     for (const row of below) replacements.set(row, []);
     replacements.set(newest, [{ ...newest, id: `fold-${source}`, text, below, isFold: true }]);

@@ -65,7 +65,7 @@ function znodeTooltip(path: ZPath, stat: ZnodeStat | undefined, detail?: RowDeta
   if (!stat) return lines.join('\n');
   lines.push(l10n.t('{0}, version {1}', bytes(stat.dataLength), stat.version));
   // The server's built-in znodes have no timestamps.
-  if (stat.mtime > 0) lines.push(l10n.t('Changed {0}', describeTime(stat.mtime)));
+  if (stat.mtime > 0) lines.push(l10n.t('Value changed {0}', describeTime(stat.mtime)));
   if (isEphemeral(stat)) {
     lines.push(l10n.t('Ephemeral, session {0}', formatSessionId(stat.ephemeralOwner)));
   }

@@ -18,6 +18,13 @@ describe('lock-blocked', () => {
     ]);
   });
 
+  it('calls a lock blocked only if no holder can release it', async () => {
+    const titleOf = async (holder: number) =>
+      (await addLock(new MemoryTree(), '/locks/a', holder).diagnose()).findings[0]?.title;
+    expect(await titleOf(1)).toBe('A contender for /locks/a has waited 5 min');
+    expect(await titleOf(0)).toBe('Lock /locks/a has been blocked for 5 min');
+  });
+
   it('reports the locks of one holder together, and finds nested ones', async () => {
     const { findings } = await addLock(addLock(new MemoryTree(), '/a'), '/a/b').diagnose();
     expect(findings.map(({ paths }) => paths)).toEqual([['/a', '/a/b']]);

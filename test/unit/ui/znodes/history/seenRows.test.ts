@@ -1,16 +1,17 @@
 import { expect, it } from 'vitest';
 import { ROOT } from '../../../../../src/domain/znodes/path';
 import type { RecordedFeed } from '../../../../../src/services/znodes/feed/sessionFeeds';
+import type { UndoEntry } from '../../../../../src/services/znodes/undo/journal';
 import { listSeenRows } from '../../../../../src/ui/znodes/history/seenRows';
 
-function list(events: readonly object[], filter = '') {
+function list(events: readonly object[], filter = '', entries: readonly object[] = []) {
   const recorded = events.map((event, id) => ({ id, time: id, path: ROOT, ...event }));
   const feed = { recorded, options: { access: () => 'values', chroot: '' } };
   return listSeenRows(feed as unknown as RecordedFeed, {
     top: ROOT,
     filter,
     since: 0,
-    entries: [],
+    entries: entries as UndoEntry[],
   });
 }
 
@@ -41,4 +42,29 @@ it('shows the end of a gap despite a filter', () => {
   const watching = { type: 'watching' };
   const rows = list([watching, { type: 'gap', reason: 'paused' }, watching, watching], 'x');
   expect(rows.map(({ event }) => event.id)).toEqual([2, 1]);
+});
+
+it('names the znode of a fold if there is only one', () => {
+  const rows = list(Array<object>(20).fill({ type: 'dataChanged', path: '/app/tick' }));
+  expect(rows.at(-1)?.text).toBe('/app/tick: 18 earlier changes');
+});
+
+it('lists all of an undone deletion, although earlier changes wrote the same znodes', () => {
+  const entries = [
+    { id: 'move', kind: 'move', time: 0, paths: ['/c/flags', '/c/features'] },
+    { id: 'save', kind: 'setData', time: 0, paths: ['/c/size'] },
+  ];
+  const events = [
+    ['dataChanged', '/c/size'],
+    ['created', '/c/features'],
+    ['deleted', '/c/flags'],
+    ['deleted', '/c/size'],
+    ['deleted', '/c/features'],
+    ['deleted', '/c'],
+  ].map(([type, path]) => ({ type, path, isOurs: true }));
+  expect(list(events, '', entries).map(({ text }) => text)).toEqual([
+    '/c deleted',
+    '/c/features deleted',
+    '/c/size deleted',
+  ]);
 });

@@ -95,10 +95,7 @@ describe('rows', () => {
     vi.setSystemTime(tree.now + 86_400_000);
     const { expand } = openTree(await serve(tree), { pointInTimeMs: tree.now });
     const lock = await expand('/locks/orders');
-    expect(lock.page.shown.slice(0, 2).map(lock.summary)).toEqual([
-      '10.0.0.9 · holder',
-      '10.0.0.1 · waiting 5 min',
-    ]);
+    expect(lock.page.shown.slice(0, 2).map(lock.summary)).toEqual(['holder', 'waiting 5 min']);
   });
 
   it("don't call the first candidate of a leaderless Solr shard its leader", async () => {
