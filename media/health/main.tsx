@@ -150,8 +150,7 @@ post({ type: 'ready' });
 /** The verdict, the page's main action and the headline numbers. */
 function Overview() {
   const { status, limits } = useHealth();
-  const { tone, title, nextStep, hasLogs, facts, connection, scan, claims, notChecked, tiles } =
-    status;
+  const { tone, title, nextStep, facts, connection, scan, claims, notChecked, tiles } = status;
   // A finding's own row has its steps, with their commands and warnings.
   const advice = tone === 'unknown' && nextStep && !nextStep.asksForLog ? [nextStep.text] : [];
   // Green takes proof: the claims, or else a check without gaps.
@@ -165,8 +164,11 @@ function Overview() {
         title={title}
         detail={[...advice, ...facts].join(' · ')}
       >
-        {(hasLogs === true || nextStep?.asksForLog) && (
-          <ActionButton {...(!hasLogs && { look: 'primary' })} message={{ type: 'readLogs' }}>
+        {connection === 'live' && (
+          <ActionButton
+            {...(nextStep?.asksForLog && { look: 'primary' })}
+            message={{ type: 'readLogs' }}
+          >
             {l10n.t('Read the Logs')}
           </ActionButton>
         )}

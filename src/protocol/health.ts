@@ -66,8 +66,6 @@ export interface HealthStatus {
   readonly title: string;
   /** The one step that follows it. Reading the logs is a button. */
   readonly nextStep: RemedyStep | undefined;
-  /** Whether the findings use logs, which the user may want to read again. */
-  readonly hasLogs?: boolean;
   /** Short facts about what the verdict is based on. */
   readonly facts: readonly string[];
   /** `past` is a data folder, which has no servers. `removed` can't be connected again. */

@@ -238,7 +238,6 @@ export class HealthController implements Disposable {
         tone === 'healthy' && connection === 'live'
           ? l10n.t('{0} is running, with no server problems found', displayName(name))
           : l10n.t('{0}: {1}', displayName(name), verdict),
-      hasLogs: this.logs !== undefined,
       nextStep: isOpen && !isWaiting ? chooseNextStep(judged, readLogs) : undefined,
       facts: isOpen
         ? [...(counts === undefined ? [] : [counts]), ...this.listFacts(current)]

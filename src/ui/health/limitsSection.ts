@@ -277,15 +277,16 @@ export function toLimitsView(
     id: 'limit',
     title: l10n.t('Nearest limit'),
     tone: isWorrying ? 'warning' : undefined,
-    ...describeNearest(limits[0], rows[0]?.chart),
+    ...describeNearest(limits, rows[0]?.chart),
   };
   return { tile, headline, detail: sentences.join(' '), rows };
 }
 
 function describeNearest(
-  limit: Limit | undefined,
+  limits: readonly Limit[],
   chart: LimitChart | undefined,
 ): Omit<HealthTile, 'id' | 'title' | 'tone'> {
+  const [limit] = limits;
   const basis = limit && basisOf(limit);
   if (!basis || isUnknownLimit(limit))
     return { value: '–', detail: l10n.t('not reported by the servers') };
@@ -295,7 +296,9 @@ function describeNearest(
   const picture = chart ? { trend: chart.history.map(({ value }) => value) } : { bars: [share] };
   const mark = (detail: string): string =>
     basis === 'assumed' ? `${detail} (${describeBasis(basis)})` : detail;
-  if (!isClose(limit)) return { value: l10n.t('None close'), detail: mark(use), ...picture };
+  // A limit that we can't measure may be close.
+  const none = limits.some(isUnknownLimit) ? l10n.t('None seen') : l10n.t('None close');
+  if (!isClose(limit)) return { value: none, detail: mark(use), ...picture };
   const isDated = share < 1 && days !== undefined;
   return {
     value: isDated ? formatDays(days) : text.share,

@@ -47,6 +47,7 @@ export const healthPage = (scene: () => HealthScene) =>
         .poll(() => text('[data-tile="quorum"]'))
         .toBe('Quorum 3 of 3 survives 1 failure ✓✓✓');
       await expect.poll(() => page().locator('.tiles > div').count()).toBe(4);
+      await button('Read the Logs').waitFor();
       expect((await measureFirstScreen(workbench)).words).toBeLessThanOrEqual(120);
       await expect.poll(() => text('.setting')).toMatch(/zoo\.cfg.* 4lw\.commands\.whitelist=/);
       await unfold(workbench, 'gaps');

@@ -53,7 +53,10 @@ export function reportLogs(scanned: readonly ScannedLog[], live?: LiveReport): R
   );
   const down = logs.filter((log) => !works(log, live));
 
-  const measured = live?.report.findings ?? [];
+  // A note that only asks for the logs is answered by them.
+  const measured = (live?.report.findings ?? []).filter(
+    ({ severity, remedy }) => logs.length === 0 || severity !== 'info' || !remedy[0]?.asksForLog,
+  );
   const reasons = measured.map((finding) => findReason(finding, current));
   const explained = measured.map((finding, index) =>
     logs.length > 0 ? explain(finding, reasons[index], down) : finding,
@@ -77,7 +80,7 @@ export function reportLogs(scanned: readonly ScannedLog[], live?: LiveReport): R
   );
   const findings = [
     ...own.map((one) => describeCase(one, down)),
-    ...logs.flatMap((log) => describeCrashLoop(log, live)),
+    ...logs.flatMap((log) => describeCrashLoop(log, live, reasons)),
   ];
   if (!hasOutage && findings.length === 0) findings.push(...describeLastError(logs, down, live));
   const notChecked = scanned.flatMap(describeProblem);
@@ -233,7 +236,9 @@ function explain(finding: Finding, reason: Case | undefined, down: readonly Prog
       ...finding,
       title: l10n.t('{0}. {1}', finding.title, message.title),
       shortTitle: finding.shortTitle ?? finding.title,
-      cause: l10n.t('From the log: {0}. {1}', message.title, message.cause),
+      // The title now names the cause, which replaces any guess.
+      cause: undefined,
+      evidence: `${message.cause} ${finding.evidence}`,
       // A finding that has measured more than an outage knows its own remedy best.
       remedy: mergeSteps(isOutage(finding) || asksForLog ? remedyOf(message) : [], steps),
       quotes,
@@ -265,7 +270,12 @@ function describeCase({ message, sightings }: Case, down: readonly ProgramLog[])
   };
 }
 
-function describeCrashLoop(log: ProgramLog, live: LiveReport | undefined): Finding[] {
+/** @param reasons the causes that other findings already name */
+function describeCrashLoop(
+  log: ProgramLog,
+  live: LiveReport | undefined,
+  reasons: readonly (Case | undefined)[],
+): Finding[] {
   const { at, before } = log.starts.at(-1) ?? {};
   if (at === undefined) return [];
   const starts = log.starts.filter((start) => Math.abs(at - (start.at ?? 0)) < EVENT_MS);
@@ -275,6 +285,7 @@ function describeCrashLoop(log: ProgramLog, live: LiveReport | undefined): Findi
   const fatal = RANKED.find(
     (one) => one.kind === 'fatal' && (log.known.get(one)?.line ?? 0) > line,
   );
+  if (fatal && reasons.some((one) => one?.message === fatal)) return [];
   return [
     {
       ...{ system: SYSTEM, rule: 'crash-loop', severity: 'warning', paths: [], at },

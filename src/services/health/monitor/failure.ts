@@ -60,7 +60,11 @@ export function explainSessionError(
   error: unknown,
   state: ConnectionState | undefined,
 ): FailureReason {
-  if (state && 'failure' in state) return describeFailure(state.failure);
+  if (state && 'failure' in state) {
+    const { reason, advice } = describeFailure(state.failure);
+    // The server has reported its status at this address, so only its log can explain an unknown error.
+    return state.failure.kind === 'other' ? { reason } : { reason, advice };
+  }
   const name = displayName(address);
   const advice = state?.kind === 'authFailed' ? l10n.t('Check the credentials.') : undefined;
   if (ZkError.is(error, 'AuthFailed') && error.serverCode !== undefined)

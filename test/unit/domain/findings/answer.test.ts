@@ -21,6 +21,8 @@ import {
   failed,
   observe,
   only,
+  all,
+  silent,
   type Script,
 } from '../health/rules/claims/ensembles';
 
@@ -60,8 +62,31 @@ it.each<[string, string, boolean, Script]>([
   ]);
 });
 
-it('moves on once the logs have been read', () => {
-  expect(chooseNextStep(check(observe(only(2, down(2)))))?.text).toMatch(/^Start server 2/);
+it.each<[string, Script, RegExp]>([
+  ['is down', only(2, down(2)), /^Start server 2/],
+  ['hangs', only(2, { member: silent }), /suspended or stuck on server 2/],
+  ['begins to hang', only(2, { member: silent }, 1), /suspended or stuck on server 2/],
+  ['can’t join', only(2, { member: electing('s2') }), /^Compare .* from server 2/],
+  ['finds no leader, like the others', (id) => ({ member: electing(`s${id}`) }), /^Compare /],
+])('asks for the logs of a server that %s, and then has a step for it', (_, script, step) => {
+  const report = check(observe(script));
+  expect(shouldReadLogs(report)).toBe(true);
+  expect(chooseNextStep(report)?.text).toMatch(step);
+});
+
+it.each([
+  [59, []],
+  [60, ['Only the logs can show whether servers 1, 2, 3 rejected connections']],
+])('admits what srvr can’t show about %i connections', (connections, titles) => {
+  const samples = observe(all({ values: { num_alive_connections: connections } })).map((one) => ({
+    ...one,
+    members: one.members.map((member) => ({ ...member, source: 'srvr' })),
+  }));
+  const report = check(samples);
+  expect([verdictOf(report), report.findings.map(({ title }) => title)]).toEqual([
+    'healthy',
+    titles,
+  ]);
 });
 
 it('asks for the logs, and advises no setting, when synchronizing keeps failing', () => {

@@ -1,14 +1,21 @@
 import { expect, it } from 'vitest';
-import type { MemberSample } from '../../../../src/domain/health/monitoring/ensembleSample';
+import type {
+  Failure,
+  MemberSample,
+} from '../../../../src/domain/health/monitoring/ensembleSample';
 import { PageLogs } from '../../../../src/ui/health/pageLogs';
 
-const sample = (kind: MemberSample['kind']) => ({
+const sample = (kind: MemberSample['kind'], failure?: Failure) => ({
   at: 0,
-  members: [{ address: 'zk1:2181', kind } as MemberSample],
+  members: [{ address: 'zk1:2181', kind, failure } as MemberSample],
 });
 
-it('describes a server that keeps failing, but not one that has returned', () => {
-  const logs = new PageLogs({ logs: [], gaps: [] }, sample('unreachable'));
-  expect(logs.describes(sample('notServing'))).toBe(true);
-  expect(logs.describes(sample('answered'))).toBe(false);
+it.each([
+  [true, 'is still down', sample('unreachable', 'closedPort')],
+  [false, 'has returned', sample('answered')],
+  [false, 'now runs outside the quorum', sample('notServing')],
+  [false, 'now hangs', sample('unreachable', 'timeout')],
+])('says %s for the logs of a stopped server that %s', (expected, _, later) => {
+  const logs = new PageLogs({ logs: [], gaps: [] }, sample('unreachable', 'closedPort'));
+  expect(logs.describes(later)).toBe(expected);
 });

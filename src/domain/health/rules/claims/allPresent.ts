@@ -13,7 +13,7 @@ import type { MemberList } from '../../monitoring/selfReport';
 import { memberAddresses, nameServers } from '../../monitoring/serverNames';
 import { groupQuorum } from '../../monitoring/voteGroups';
 import { trailingSamples } from '../server/history';
-import { describeAbsence, isElecting, isRunning, readLogStep, startSteps } from '../server/quorum';
+import { describeAbsence, isElecting, readLogStep, recoverySteps } from '../server/quorum';
 import { findSessionless, findUnseen, unknownMembers } from './access';
 import {
   type ClaimInput,
@@ -111,9 +111,8 @@ function describeReducedQuorum(
   const names = nameServers(missing);
   const outlook =
     spare === 0
-      ? l10n.t('One more failure stops the ensemble.')
+      ? l10n.t('One more failure stops the ensemble, so don’t restart a working voter.')
       : l10n.t('Further failures that it survives: {0}.', spare ?? l10n.t('unknown'));
-  const wait = { text: l10n.t('Do not restart another server until then.') };
   if (missing.length === 0) {
     return {
       severity: 'warning',
@@ -124,7 +123,7 @@ function describeReducedQuorum(
         ...model.hidden.filter((one) => failsWith(one, 'closedPort')).map(describeAbsence),
         outlook,
       ].join(' '),
-      remedy: [{ text: l10n.t('Start the servers that are down or not following.') }, wait],
+      remedy: [{ text: l10n.t('Start the servers that are down or not following.') }],
     };
   }
   return {
@@ -139,11 +138,7 @@ function describeReducedQuorum(
         ? capitalize(l10n.t('{0} is out', names))
         : l10n.t('{0} voters are out', missing.length),
     evidence: [...missing.map(describeAbsence), outlook].join(' '),
-    remedy: [
-      ...startSteps(missing.filter((member) => !isRunning(member))),
-      readLogStep(missing),
-      wait,
-    ],
+    remedy: [...recoverySteps(missing), readLogStep(missing)],
     servers: memberAddresses(missing),
   };
 }
@@ -180,7 +175,7 @@ const describeMissingObservers = (missing: readonly MemberSample[]): RuleFinding
   title: l10n.t('Observer not serving: {0}', nameServers(missing)),
   shortTitle: l10n.t('Observer not serving'),
   evidence: [...missing.map(describeAbsence), l10n.t('Observers do not vote.')].join(' '),
-  remedy: [...startSteps(missing.filter((member) => !isRunning(member))), readLogStep(missing)],
+  remedy: [...recoverySteps(missing), readLogStep(missing)],
   servers: memberAddresses(missing),
 });
 

@@ -13,10 +13,13 @@ import { type ServerObservations, knownValue } from '../../monitoring/observatio
 import type { ServerSample } from '../../monitoring/sample';
 import { memberAddresses, nameServers } from '../../monitoring/serverNames';
 import { counterObstacle, detailObstacle, findGaps, numericSetting } from './gaps';
-import { currentMembers, recentSamples, stepsOf } from './history';
+import { answeringMembers, currentMembers, recentSamples, stepsOf } from './history';
+import { readLogStep } from './quorum';
 
 /** Rejections older than this are history. Rejected clients retry about once a second. */
 const ONGOING_MS = 60_000;
+/** ZooKeeper's default `maxClientCnxns`. */
+const DEFAULT_LIMIT = 60;
 
 const rejectedOf = ({ totals }: ServerSample): number | undefined => totals.rejected;
 
@@ -36,7 +39,10 @@ export function connectionLimit(observations: ServerObservations): RuleOutcome[]
   const finding =
     rejection?.severity === 'error'
       ? rejection
-      : (describeHangUps(observations, busiest) ?? describeExcess(busiest) ?? rejection);
+      : (describeHangUps(observations, busiest) ??
+        describeExcess(busiest) ??
+        rejection ??
+        describeBlindSpot(observations));
   const gaps = findGaps(observations, l10n.t('Connection limit'), (member) => {
     // Keeper has no limit per address.
     if (member.sample.isKeeper === true) return undefined;
@@ -161,6 +167,25 @@ function describeHangUps(
     remedy: limitRemedy(busiest),
     servers: memberAddresses(full),
     chart: 'connections',
+  };
+}
+
+/** `srvr` counts connections, but not rejections. Only the log then shows whether a limit was hit. */
+function describeBlindSpot(observations: ServerObservations): RuleFinding | undefined {
+  const busy = answeringMembers(observations).filter(
+    ({ source, sample }) =>
+      source === 'srvr' && !sample.isKeeper && (sample.gauges.connections ?? 0) >= DEFAULT_LIMIT,
+  );
+  if (busy.length === 0) return undefined;
+  return {
+    severity: 'info',
+    title: l10n.t('Only the logs can show whether {0} rejected connections', nameServers(busy)),
+    evidence: l10n.t(
+      'There are {0} or more connections, the default limit for one address (maxClientCnxns), and srvr doesn’t count rejections.',
+      DEFAULT_LIMIT,
+    ),
+    remedy: [readLogStep(busy)],
+    servers: memberAddresses(busy),
   };
 }
 

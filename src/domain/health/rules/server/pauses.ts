@@ -20,6 +20,7 @@ import { nameServers } from '../../monitoring/serverNames';
 import { breakBetween } from '../../monitoring/serverWindow';
 import { counterObstacle, findGaps } from './gaps';
 import { currentMembers, recentSamples, spanOf, stepsOf } from './history';
+import { readLogStep, recoverySteps } from './quorum';
 
 /** A period in which a server did nothing. */
 export interface Pause {
@@ -152,7 +153,11 @@ function describeRecent(
         : l10n.t('While a server pauses, its clients wait or move.'),
     ].join(' '),
     cause: pauseCause(),
-    remedy: pauseRemedy(member),
+    // A server that is still silent gets the same steps as one that we never saw answer.
+    remedy:
+      kind === 'ongoing'
+        ? [readLogStep([member]), ...recoverySteps([member])]
+        : pauseRemedy(member),
     servers: [member.address],
     chart: 'connections',
     at,

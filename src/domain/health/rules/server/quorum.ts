@@ -100,7 +100,10 @@ export function quorumLost(observations: ServerObservations): RuleResult {
     shortTitle: l10n.t('No quorum'),
     evidence: [...down.map(describeAbsence), describeNeed(quorum)].join(' '),
     cause: isEnough ? guessWhyLeaderless(sample) : undefined,
-    remedy: [...startSteps(down), readLogs],
+    remedy: [
+      ...recoverySteps(isEnough ? voters.filter((one) => one.kind !== 'notAsked') : down),
+      readLogs,
+    ],
     servers: memberAddresses(down),
     chart: 'elections',
   };
@@ -148,15 +151,26 @@ export function describeAbsence(member: MemberSample): string {
   }
 }
 
-export const startSteps = (down: readonly MemberSample[]): RuleStep[] =>
-  down.length === 0
-    ? []
-    : [
-        {
-          text: l10n.t('Start {0}, or check the host and the network.', nameServers(down)),
-          startsServer: true,
-        },
-      ];
+/** The steps that bring servers back, by what each does now: nothing, hang, or find no leader. */
+export function recoverySteps(members: readonly MemberSample[]): RemedyStep[] {
+  const hung = members.filter((one) => failsWith(one, 'timeout'));
+  const down = members.filter((one) => !isRunning(one) && !hung.includes(one));
+  const outside = members.filter((one) => ['notServing', 'read-only'].includes(roleOf(one)));
+  const start = l10n.t('Start {0}, or check the host and the network.', nameServers(down));
+  const wake = l10n.t(
+    'Check whether ZooKeeper is suspended or stuck on {0}, and restart it if it stays that way.',
+    nameServers(hung),
+  );
+  const compare = l10n.t(
+    'Compare the servers’ server.N lines and TLS and SASL settings, and test the quorum and election ports from {0}.',
+    nameServers(outside),
+  );
+  return [
+    ...(down.length > 0 ? [{ text: start, startsServer: true }] : []),
+    ...(hung.length > 0 ? [{ text: wake }] : []),
+    ...(outside.length > 0 ? [{ text: compare }] : []),
+  ];
+}
 
 /** Describes what must happen before writes can resume. */
 function describeNeed({ groups, needed }: EnsembleModel): string {

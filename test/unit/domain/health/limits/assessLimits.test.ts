@@ -263,7 +263,12 @@ describe('the forecast of the limits', () => {
   test('sums up the nearest limit for the Health page', () => {
     const tileOf = ({ limits, report }: ReturnType<typeof assess>) =>
       toLimitsView(limits, report).tile;
-    expect(tileOf(assess())).toMatchObject({ value: 'None close', tone: undefined });
+    const { limits, report } = assess();
+    expect(toLimitsView(limits, report).tile).toMatchObject({
+      value: 'None seen',
+      tone: undefined,
+    });
+    expect(toLimitsView(limits.slice(0, 1), report).tile.value).toBe('None close');
     const tile = tileOf(assess({ history: historyOf('daily', 28, growing(19.5)) }));
     expect(tile).toMatchObject({ value: '20 days', tone: 'warning' });
     expect(tile.detail).toMatch(/^File descriptors, \d+% used$/);

@@ -210,12 +210,30 @@ describe('with a connection', () => {
 
   it.each([NOW, NOW + WEEK_MS])('puts the cause and its remedy into the finding', (now) => {
     const report = check(recorded('no-myid'), [down], now);
-    const { cause, remedy = [], quotes } = report.findings[0] ?? {};
+    const { title, cause, remedy = [], quotes } = report.findings[0] ?? {};
     expect(problems(report)).toEqual(['warning quorum-at-risk']);
-    expect([cause, quotes?.[0]?.text, ...remedy.map(({ text }) => text)]).toEqual([
+    expect(cause).toBeUndefined();
+    expect([title, quotes?.[0]?.text, ...remedy.map(({ text }) => text)]).toEqual([
       ...times(3, expect.stringContaining('myid') as string),
       'Wait.',
     ]);
+  });
+
+  it('names the cause of a crash loop once', () => {
+    const runs = [40, 30, 20, 10].flatMap((ago) => [
+      start(ago),
+      `${ago} ERROR myid file is missing`,
+    ]);
+    expect(problems(check(serverLog(...runs), [down]))).toEqual(['warning quorum-at-risk']);
+  });
+
+  it.each([
+    [[], []],
+    [['log'], times(20, '9 WARN Too many connections from /10.0.0.9 - max is 60')],
+  ])('replaces a note that asks for the logs with findings from %j', (systems, entries) => {
+    const note: Finding = { ...down, rule: 'connection-limit', severity: 'info' };
+    const { findings } = check(serverLog(...run(600), ...entries), [note]);
+    expect(findings.map(({ system }) => system)).toEqual(systems);
   });
 
   it('quotes a symptom, but takes no cause or remedy from it', () => {

@@ -69,7 +69,6 @@ describe('the finding about a split', () => {
 });
 
 describe('the finding about missing members', () => {
-  const wait = 'Do not restart another server until then.';
   const outside = (id: number): Change => ({ member: electing(`s${id}`) });
 
   it.each<[string, Script, Setup, object]>([
@@ -80,12 +79,8 @@ describe('the finding about missing members', () => {
       {
         claim: 'all-present',
         shortTitle: 'Server 2 is out',
-        evidence: 'Refused. One more failure stops the ensemble.',
-        steps: [
-          'Start server 2, or check the host and the network.',
-          'Read the log of server 2.',
-          wait,
-        ],
+        evidence: 'Refused. One more failure stops the ensemble, so don’t restart a working voter.',
+        steps: ['Start server 2, or check the host and the network.', 'Read the log of server 2.'],
       },
     ],
     [
@@ -94,7 +89,7 @@ describe('the finding about missing members', () => {
       { members: 5 },
       {
         evidence: 's2 is running, but not in the quorum. Further failures that it survives: 1.',
-        remedy: [{ text: 'Read the log of server 2.', asksForLog: true }, { text: wait }],
+        steps: starting('Compare the servers’', 'Read the log of server 2.'),
       },
     ],
     [
@@ -103,7 +98,7 @@ describe('the finding about missing members', () => {
       { members: 5 },
       {
         shortTitle: '2 voters are out',
-        steps: starting('Start server 2,', 'Read the log of servers 2, 3', wait),
+        steps: starting('Start server 2,', 'Compare the servers’', 'Read the log of servers 2, 3'),
       },
     ],
     [
@@ -112,8 +107,8 @@ describe('the finding about missing members', () => {
       {},
       {
         evidence:
-          "The leader has too few followers in sync, and doesn't say which. One more failure stops the ensemble.",
-        steps: starting('Start the servers', wait),
+          "The leader has too few followers in sync, and doesn't say which. One more failure stops the ensemble, so don’t restart a working voter.",
+        steps: starting('Start the servers'),
       },
     ],
     [
@@ -123,7 +118,7 @@ describe('the finding about missing members', () => {
       {
         servers: ['s3', 's4'],
         evidence:
-          'Refused. One more failure stops the ensemble. Observer not serving: server 4. Refused. Observers do not vote.',
+          'Refused. One more failure stops the ensemble, so don’t restart a working voter. Observer not serving: server 4. Refused. Observers do not vote.',
       },
     ],
     [
