@@ -44,11 +44,23 @@ export class Notifications {
    * the center by itself when a notification ends or is replaced by an identical one.
    */
   async clear(): Promise<void> {
-    await this.page.evaluate(`{
-      if (!document.querySelector('${CENTER}')) document.querySelector('${BELL}').click();
-      document.querySelector('${CENTER} .codicon-notifications-clear-all')?.click();
-    }`);
+    const pressButton = async (): Promise<boolean> => {
+      await this.open();
+      // Clear All closes the center, too. It is disabled if there is nothing to dismiss.
+      return this.page.evaluate<boolean>(`(() => {
+        const button =
+          document.querySelector('${CENTER} .codicon-notifications-clear-all:not(.disabled)') ??
+          document.querySelector('${CENTER} .codicon-notifications-hide');
+        button?.click();
+        return button !== null;
+      })()`);
+    };
+    // If a notification arrives while the center is open and empty, VS Code keeps its row when the
+    // center closes, and `find` would match it again. Closing the center a second time removes it.
     await this.hide();
+    await this.center.waitFor({ state: 'hidden' });
+    await until('the notification center', pressButton);
+    await this.center.waitFor({ state: 'hidden' });
   }
 
   /**
