@@ -127,7 +127,7 @@ describe('the static sample', () => {
 
   it('captures search results', async () => {
     const { workbench } = sample();
-    await workbench.contextMenu(workbench.row('Sample'), 'Find and Replace (Search)…');
+    await workbench.contextMenu(workbench.row('Sample'), 'Find and Replace…');
     await workbench.webview().getByRole('textbox', { name: 'Search' }).fill('order');
     await workbench.page.keyboard.press('Enter');
     await workbench
@@ -158,7 +158,7 @@ describe('the live sample', () => {
   it('captures a restart in progress', async () => {
     const { workbench } = sample();
     const page = workbench.webview();
-    await workbench.contextMenu(workbench.row('Sample'), 'Server', 'Rolling Restart…');
+    await workbench.contextMenu(workbench.row('Sample'), 'Manage Servers', 'Rolling Restart…');
     await (await Dialog.find(workbench.page)).press('Restart');
     // The pause after the first server lasts seconds, which a locator's intervals could miss.
     const progress = () => page.locator('.rollout').innerText();

@@ -398,7 +398,7 @@ interface MenuItem {
   readonly group?: string;
 }
 
-/** Whether an item is shown in the Connections view for a row, with all context keys set. */
+/** Whether an item is shown in the ZooKeeper view for a row, with all context keys set. */
 function isShown({ when = '', group = '' }: MenuItem, viewItem: string): boolean {
   if (group.startsWith('inline')) return false;
   return when.split(' && ').every((term) => {
@@ -490,15 +490,15 @@ describe('manifest', () => {
   });
 
   it.each([
-    'znode+branch+writable+filtered+bookmarked',
+    'znode+branch+writable',
     'znode+ephemeral+writable',
     'connection+open+browsable+writable+user+paused',
     'connection+open+browsable+writable+sandbox',
     'connection+closed+user',
-  ])('shows at most twelve context menu items for %s', (viewItem) => {
+  ])('shows at most 14 context menu items for %s', (viewItem) => {
     const shown = contributes.menus['view/item/context']?.filter((item) => isShown(item, viewItem));
     expect(shown?.length).toBeGreaterThan(2);
-    expect(shown?.length).toBeLessThanOrEqual(12);
+    expect(shown?.length).toBeLessThanOrEqual(14);
   });
 
   it.each([

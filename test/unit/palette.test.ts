@@ -10,8 +10,8 @@ const { commandPalette = [], ...menus } = contributes.menus;
 const commands = contributes.commands.map(({ command }) => command);
 const hidden = commandPalette.filter(({ when }) => when === 'false').map(({ command }) => command);
 
-it('contributes at most 78 commands', () => {
-  expect(commands.length).toBeLessThanOrEqual(78);
+it('contributes at most 77 commands', () => {
+  expect(commands.length).toBeLessThanOrEqual(77);
 });
 
 it('shows at most 37 commands in the Command Palette, whatever is open', () => {
@@ -29,11 +29,22 @@ it('offers the other commands in a context menu, which the keyboard can open', (
     ...[Commands.showText, Commands.ringShowPage, PlanCommands.showPage],
     // VS Code's *Show Output Channels…*
     Commands.showWrites,
+    // *Refresh* in the palette, and an empty text in *Filter Children…*
+    ...[Commands.treeRefresh, Commands.treeClearFilter],
     // A button on the Plan and Health pages
     PlanCommands.loadTest,
   ];
   const others = hidden.filter((command) => !offered.includes(command));
   expect(new Set(others)).toEqual(new Set(reachedOtherwise));
+});
+
+it('keeps search keywords out of context menus', () => {
+  const titles = JSON.parse(readFileSync('package.nls.json', 'utf8')) as Record<string, string>;
+  const offered = Object.entries(menus)
+    .flatMap(([menu, items]) => (menu === 'view/title' ? [] : items))
+    .map(({ command }) => contributes.commands.find((it) => it.command === command)?.title ?? '');
+  const withKeywords = offered.filter((title) => titles[title.slice(1, -1)]?.includes('('));
+  expect(withKeywords).toEqual([]);
 });
 
 it.each([
@@ -42,8 +53,8 @@ it.each([
   ['wizard', '向导', 'plan.new'],
   ['key placement', 'key 分布', 'ring.open'],
   ['consistent hashing', '一致性哈希', 'ring.open'],
-  ['monitor', '监控', 'health.show'],
-  ['load balancing', '负载均衡', 'ensemble.rebalance'],
+  ['health', '健康', 'health.show'],
+  ['balance', '均衡', 'ensemble.rebalance'],
   ['backup', '备份', 'dataFolder.open'],
 ])('finds a command by "%s" and "%s", even before connecting', (english, chinese, id) => {
   const find = (word: string, file: string): string[] => {
@@ -55,4 +66,12 @@ it.each([
   };
   expect(find(english, 'package.nls.json')).toEqual([`zookeeperWorkbench.${id}`]);
   expect(find(chinese, 'package.nls.zh-cn.json')).toEqual([`zookeeperWorkbench.${id}`]);
+});
+
+it("names only existing commands and submenus in the manual's table of commands", () => {
+  const titles = Object.values(JSON.parse(readFileSync('package.nls.json', 'utf8')) as object);
+  const table = readFileSync('media/docs/commands.md', 'utf8').replace(/^[^|].*$/gm, '');
+  const names = table.match(/(?<=[ |]\*)\w[^*]*(?=\*)/g) ?? [];
+  expect(names.length).toBeGreaterThan(30);
+  expect(names.filter((name) => !titles.includes(name))).toEqual([]);
 });

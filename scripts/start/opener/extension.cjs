@@ -1,6 +1,6 @@
 const { commands, Uri } = require('vscode');
 
-/** Shows the Connections view, connects to the sample, and reveals a service that keeps changing. */
+/** Shows the ZooKeeper view, connects to the sample, and reveals a service that keeps changing. */
 exports.activate = async () => {
   await commands.executeCommand('zookeeperWorkbench.connectionsView.focus');
   await commands.executeCommand('zookeeperWorkbench.connection.connect', {

@@ -27,9 +27,14 @@ import { describeOutcome, remedies, type Remedy } from './wizard/remedies';
 /** The subset of `Sessions` that this feature uses. */
 export interface OpenSessions {
   readonly onDidChange: Event<string>;
-  get(id: string): { readonly client: Pick<ZkClient, 'state' | 'onDidChangeState'> } | undefined;
+  get(id: string): OpenSession | undefined;
   open(id: string, options: ClientOptions, identity: string | undefined): Promise<void>;
   close(id: string): Promise<void>;
+}
+
+interface OpenSession {
+  readonly client: Pick<ZkClient, 'state' | 'onDidChangeState'>;
+  readonly identity?: string | undefined;
 }
 
 export interface ConnectorContext extends Pick<Services, 'ui' | 'log' | 'secrets' | 'clients'> {
@@ -39,7 +44,7 @@ export interface ConnectorContext extends Pick<Services, 'ui' | 'log' | 'secrets
   /** Logs in to an SSH host, with prompts. Returns why it failed, if it did. */
   readonly logInToSsh: (host: string) => Promise<ConnectFailure | undefined>;
   readonly timing: () => Timing;
-  /** Shows a progress bar in the Connections view while the task runs. */
+  /** Shows a progress bar in the ZooKeeper view while the task runs. */
   readonly showProgress: (task: Promise<unknown>) => void;
 }
 

@@ -33,7 +33,10 @@ export async function signIn(profile: ConnectionProfile, context: SignInContext)
   const link = resolveTlsPaths(signed, files);
   const saved = await secrets.load(isNew ? resolveTlsPaths(profile, files) : link);
   const user = saved?.logins.at(-1)?.user;
-  const title = l10n.t('Sign In to {0}', profile.name);
+  const identity = sessions.get(id)?.identity;
+  const title = identity
+    ? l10n.t('Sign In to {0} (signed in as {1})', profile.name, identity)
+    : l10n.t('Sign In to {0}', profile.name);
   const { login } = await enterSecret(link, title, { needsLogin: true, user }, context);
   if (!login) return;
   if (!saved?.plainAccepted && !(await confirmSendingCredentials(link, ui))) throw new Canceled();

@@ -18,11 +18,12 @@ interface ServerRow {
 }
 
 /** Registers *Run Admin Command…*, which sends a read-only command to a server and shows the response. */
-export function registerAdminCommand({ sessions, connections, ui, log }: Services): Disposable {
+export function registerAdminCommand(services: Services): Disposable {
+  const { connections, ui, log } = services;
   const store = new DisposableStore();
   const answers = store.add(new ResponseDocuments('zkserver'));
   const ask = async (target?: ServerRow): Promise<void> => {
-    const session = await chooseSession(sessions, ui, connections, target?.connectionId);
+    const session = await chooseSession(services, target?.connectionId);
     if (!session) return;
     const adminPort = connections.find(session.id)?.adminPort;
     const title = l10n.t('Run Admin Command');

@@ -25,8 +25,10 @@ export function registerHealth(services: Services): vscode.Disposable {
   });
   // Health is needed most when no connection will open.
   const chooseConnectionId = async (): Promise<string | undefined> => {
+    const selected = selection.connectionId([]);
+    if (selected !== undefined && connections.find(selected)) return selected;
     const saved = sessions.all().length === 0 ? connections.profiles : [];
-    if (saved.length === 0) return (await chooseSession(sessions, ui, connections))?.id;
+    if (saved.length === 0) return (await chooseSession(services))?.id;
     return ui.pick({
       title: l10n.t('Choose a Connection'),
       placeholder: l10n.t('Which connection?'),

@@ -20,7 +20,7 @@ import { ZnodeFeed } from './znodeFeed';
 
 export type RingHostServices = Pick<
   Services,
-  'sessions' | 'connections' | 'extensionUri' | 'ui' | 'rings' | 'log'
+  'sessions' | 'connections' | 'selection' | 'extensionUri' | 'ui' | 'rings' | 'log'
 >;
 
 /**
@@ -56,11 +56,11 @@ export function attachRing(
 
 /** Creates the dependencies for the ring's prompts. */
 export function createQuestionContext(
-  { ui, sessions, connections }: Pick<RingHostServices, 'ui' | 'sessions' | 'connections'>,
+  services: RingHostServices,
   folder: RingFolder,
 ): QuestionContext {
   const texts = ringTexts(folder);
-  return { ui, texts, chooseSession: () => chooseSession(sessions, ui, connections) };
+  return { ui: services.ui, texts, chooseSession: () => chooseSession(services) };
 }
 
 /** Wires a ring controller to VS Code, the file system and the ZooKeeper sessions. */

@@ -75,7 +75,7 @@ export interface Services {
   readonly rings: OpenRings;
   readonly findings: LiveFindings;
   readonly rollouts: Rollouts;
-  /** The znodes selected in the Connections view. `registerTree` supplies the functions. */
+  /** The znodes selected in the ZooKeeper view. `registerTree` supplies the functions. */
   readonly treeSelection: {
     read: () => readonly ZnodeLocation[];
     /** Call before deleting znodes. The result focuses the nearest remaining row. */

@@ -237,7 +237,7 @@ export const healthPage = (scene: () => HealthScene) =>
       await (await scene().ensemble.leader()).kill();
       await finding('quorum-lost').waitFor();
       await workbench.closeEditors();
-      await workbench.contextMenu(workbench.row('Local'), 'Show Health (Monitor)');
+      await workbench.contextMenu(workbench.row('Local'), 'Show Health');
       await expect.poll(() => text('h1')).toMatch(/^Local: No quorum/);
       await button('Read the Logs').waitFor();
       await expect

@@ -56,12 +56,12 @@ export const rollout = (scene: () => Pick<Scene, 'workbench'>) =>
     it('restarts the sandbox, the leader last, and offers to rebalance', async () => {
       await workbench.run('ZooKeeper: Start Sandbox');
       await workbench.row('inventory-1').waitFor();
-      await workbench.contextMenu(workbench.row('Sandbox'), 'Show Health (Monitor)');
+      await workbench.contextMenu(workbench.row('Sandbox'), 'Show Health');
       await unfold(workbench, 'charts');
       const top = async () => (await workbench.webview().locator('h1').first().boundingBox())?.y;
       await claims().scrollIntoViewIfNeeded();
       expect(await top()).toBeLessThan(0);
-      await workbench.contextMenu(workbench.row('Sandbox'), 'Server', 'Rolling Restart…');
+      await workbench.contextMenu(workbench.row('Sandbox'), 'Manage Servers', 'Rolling Restart…');
       await confirm(/3\. Restart server 3 · 127\.0\.0\.1 · leader/, 'Restart');
       await heading('Sandbox: rolling restart');
       expect(await top()).toBeGreaterThan(0);
@@ -105,7 +105,7 @@ export const rollout = (scene: () => Pick<Scene, 'workbench'>) =>
         await workbench.setExtraConnections([{ ...local(ensemble), id: 'real', name: 'Real' }]);
         await workbench.updateUserSettings({ 'zookeeperWorkbench.ensemble.interval': 2 });
         await connect(workbench, 'Real');
-        await workbench.contextMenu(workbench.row('Real'), 'Server', 'Rolling Restart…');
+        await workbench.contextMenu(workbench.row('Real'), 'Manage Servers', 'Rolling Restart…');
         await workbench.quickInput.option('Guide Me…').waitFor();
         await workbench.quickInput.accept();
         await confirm(/Restart the servers one at a time\?/, 'Restart');
@@ -163,7 +163,7 @@ export const rollout = (scene: () => Pick<Scene, 'workbench'>) =>
         await ensemble.leader();
         await workbench.setExtraConnections([{ ...local(ensemble), id: 'slow', name: 'Slow' }]);
         await connect(workbench, 'Slow');
-        await workbench.contextMenu(workbench.row('Slow'), 'Server', 'Rolling Restart…');
+        await workbench.contextMenu(workbench.row('Slow'), 'Manage Servers', 'Rolling Restart…');
         await workbench.quickInput.pick('Run My Command…');
         await expect.poll(() => workbench.quickInput.value()).toContain('systemctl');
         await workbench.quickInput.fill(command.run.replaceAll('\n', ' '));
@@ -208,7 +208,7 @@ export const rollout = (scene: () => Pick<Scene, 'workbench'>) =>
         await gone.kill();
         await workbench.setExtraConnections([{ ...local(ensemble), id: 'gone', name: 'Bereft' }]);
         await connect(workbench, 'Bereft');
-        await workbench.contextMenu(workbench.row('Bereft'), 'Server', 'Change Members…');
+        await workbench.contextMenu(workbench.row('Bereft'), 'Manage Servers', 'Change Members…');
         await workbench.quickInput.option(`Replace Server ${gone.id}…`).waitFor();
         await workbench.screenshot('rollout-members');
         await chooseToRemove(gone.id);
@@ -250,7 +250,7 @@ export const localResize = (scene: () => Pick<Scene, 'workbench'>) =>
       };
       const offer = () => workbench.webview().getByRole('button', { name: 'Change Members…' });
       const changeMembers = () =>
-        workbench.contextMenu(workbench.row('Local ensemble'), 'Server', 'Change Members…');
+        workbench.contextMenu(workbench.row('Local ensemble'), 'Manage Servers', 'Change Members…');
       const finish = async (count: number): Promise<void> => {
         await heading('Local ensemble: changing the members');
         await heading('Local ensemble: the members have changed', 300_000);

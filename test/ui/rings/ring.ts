@@ -98,7 +98,7 @@ export const rings = (scene: () => Scene) =>
 
     const showRing = async (...path: string[]): Promise<void> => {
       const row = await workbench.rowByPath('Local', ...path);
-      await workbench.contextMenu(row, 'Browse', 'Show Hash Ring');
+      await workbench.contextMenu(row, 'Show Hash Ring');
     };
 
     it('opens from Dubbo providers, places keys like Dubbo, and tracks membership changes', async () => {

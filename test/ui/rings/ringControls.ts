@@ -56,7 +56,7 @@ export const ringControls = (scene: () => Scene) =>
       await workbench.sideBar.collapseAll();
       await connect(workbench);
       const row = await workbench.rowByPath('Local', 'caches');
-      await workbench.contextMenu(row, 'Browse', 'Show Hash Ring');
+      await workbench.contextMenu(row, 'Show Hash Ring');
       await page().locator('body[data-version]').waitFor();
       await page().locator('table.servers tbody tr:nth-child(6)').waitFor();
     });

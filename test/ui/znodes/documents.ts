@@ -110,7 +110,7 @@ export const documents = (scene: () => Scene) =>
     });
 
     longIt("includes the connection name in the root znode's tab", async () => {
-      await workbench.contextMenu(tree.row('Reader'), 'Browse', 'Open Znode');
+      await workbench.contextMenu(tree.row('Reader'), 'Root Znode', 'Open Znode');
       await expect.poll(text).toBe('data of the root');
       await expect.poll(activeTab).toBe('/ · Reader');
     });
@@ -243,11 +243,7 @@ export const documents = (scene: () => Scene) =>
 
     longIt('connects and opens the znode when a bookmark is accepted', async () => {
       const { quickInput } = workbench;
-      await workbench.contextMenu(
-        await tree.rowByPath('Reader', 'app', 'cache'),
-        'Browse',
-        'Add Bookmark',
-      );
+      await workbench.contextMenu(await tree.rowByPath('Reader', 'app', 'cache'), 'Add Bookmark');
       await disconnect(workbench, 'Reader');
       await workbench.run('ZooKeeper: Go to Znode…');
       await quickInput.title('Go to Znode');

@@ -63,10 +63,11 @@ export const editing = (scene: () => Scene) =>
     const save = () => workbench.page.keyboard.press('Control+S');
     const serverText = async (path: string): Promise<string> =>
       (await scene().kazoo.get(path)).data.toString();
-    const signIn = async (user: string, password: string): Promise<void> => {
+    const signIn = async (user: string, password: string, current?: string): Promise<void> => {
       const { quickInput } = workbench;
+      const title = current ? `Sign In to Twin (signed in as ${current})` : 'Sign In to Twin';
       for (const [step, text] of [user, password].entries()) {
-        await quickInput.title(`Sign In to Twin (${step + 1}/2)`);
+        await quickInput.title(`${title} (${step + 1}/2)`);
         await quickInput.fill(text);
         await quickInput.accept();
       }
@@ -162,7 +163,7 @@ export const editing = (scene: () => Scene) =>
 
     longIt('shows who can do what before it protects a znode', async () => {
       const { page, quickInput } = workbench;
-      await workbench.contextMenu(await row('config'), 'Edit ACL (Permissions)…');
+      await workbench.contextMenu(await row('config'), 'Edit ACL…');
       await quickInput.pick('Add an entry…');
       await quickInput.pick('A SASL user…');
       await quickInput.title('(3/4)');
@@ -308,7 +309,7 @@ export const editing = (scene: () => Scene) =>
       // The server accepts any digest password; a wrong password just grants no permissions.
       await expect.poll(() => workbench.editorText()).toMatch(/digest:bob: wrong password, or/);
       await lens.click();
-      await signIn('bob', PASSWORD);
+      await signIn('bob', PASSWORD, 'digest:bob');
       await expect.poll(() => workbench.editorText()).toBe('for bob');
       await expect.poll(() => workbench.userSettings()).toContain('"auth": "digest"');
       expect(await workbench.userSettings()).not.toContain(PASSWORD);
@@ -322,7 +323,7 @@ export const editing = (scene: () => Scene) =>
       await save();
       await modal.getByText(/^\/guarded was not saved: connected as digest:bob/).waitFor();
       await modal.getByRole('button', { name: 'Sign In…' }).click();
-      await signIn('eve', PASSWORD);
+      await signIn('eve', PASSWORD, 'digest:bob');
       await expect.poll(() => serverText('/guarded')).toBe('not for all');
       await workbench.page.locator('.tab.dirty').waitFor({ state: 'detached' });
     });
@@ -344,7 +345,7 @@ export const editing = (scene: () => Scene) =>
       const denial = await Dialog.find(page);
       expect(await denial.text()).toMatch(/permission to delete children of \/del\/other\./);
       await denial.press('Sign In…');
-      await signIn('kim', PASSWORD);
+      await signIn('kim', PASSWORD, 'digest:bob, digest:eve');
       await (await Dialog.find(page)).press('Delete');
       await expect.poll(() => kazoo.exists('/del/other/big')).toBeUndefined();
     });

@@ -105,7 +105,7 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
       );
     const button = (name: string) => workbench.webview().getByRole('button', { name, exact: true });
     const openFind = async (name: string) => {
-      await menu(name, 'Find and Replace (Search)…');
+      await menu(name, 'Find and Replace…');
       await workbench.webview().getByText(`/_keys/${name} and below`).waitFor();
       return workbench.webview().getByRole('textbox', { name: 'Search' });
     };
@@ -174,16 +174,16 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
       },
       { name: 'create', start: runHeld('New Znode…'), notice: WAITING },
       { name: 'copy', start: runHeld('Duplicate or Copy To…'), notice: WAITING },
-      { name: 'acl', start: runHeld('Edit ACL (Permissions)…'), notice: WAITING },
-      { name: 'quota', start: menuHeld('Subtree', 'Quota…'), notice: WAITING },
+      { name: 'acl', start: runHeld('Edit ACL…'), notice: WAITING },
+      { name: 'quota', start: menuHeld('Stat, Sizes and Quota', 'Quota…'), notice: WAITING },
       { name: 'restart', start: runHeld('Rolling Restart…'), notice: WAITING },
       {
         name: 'admin',
         start: async () => {
           await workbench.contextMenu(
             workbench.row('Local'),
-            'Server',
-            'Run Admin Command (Four-Letter Word)…',
+            'Manage Servers',
+            'Run Admin Command…',
           );
           hold();
           await answer('Run Admin Command', 'srvr');
@@ -205,7 +205,7 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
         start: async (name) => {
           const file = tempFile('held.properties');
           await writeFile(file, 'retries=3\n');
-          await menu(name, 'Subtree', 'Import…');
+          await menu(name, 'Import and Export', 'Import…');
           await chooseFileHeld(file);
         },
         notice: READY,
@@ -214,7 +214,7 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
       {
         name: 'export',
         start: async (name) => {
-          await menu(name, 'Subtree', 'Export…');
+          await menu(name, 'Import and Export', 'Export…');
           await workbench.quickInput.pick('YAML File');
           hold();
           await workbench.quickInput.saveFile('export.znodes.yaml', tempFile('export.znodes.yaml'));
@@ -261,12 +261,12 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
       {
         name: 'delete-filtered',
         start: async (name) => {
-          await menu(name, 'Browse', 'Filter Children…');
+          await menu(name, 'Filter Children…');
           await answer('Filter Children', 'c*');
           await expect
             .poll(() => workbench.sideBar.description('Local', '_keys', name))
             .toContain('c*');
-          await menuHeld('Browse', 'Delete Matching Children…')(name);
+          await menuHeld('Delete Matching Children…')(name);
         },
         notice: WAITING,
       },
@@ -322,7 +322,7 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
           await writeFile(file, 'loaded');
           await workbench.expand('Local', '_keys', name);
           const row = await workbench.rowByPath('Local', '_keys', name, 'cfg');
-          await workbench.contextMenu(row, 'Subtree', 'Load Value from File…');
+          await workbench.contextMenu(row, 'Import and Export', 'Load Value from File…');
           await chooseFileHeld(file);
         },
         notice: /Loaded/,
@@ -330,18 +330,18 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
       },
       {
         name: 'rebalance',
-        start: () => runHeld('Rebalance Clients (Load Balancing)…')().then(progressShown),
+        start: () => runHeld('Rebalance Clients…')().then(progressShown),
         // This window has only a standalone server.
         notice: /needs at least two/,
       },
-      { name: 'ring', start: menuHeld('Browse', 'Show Hash Ring'), notice: READY },
+      { name: 'ring', start: menuHeld('Show Hash Ring'), notice: READY },
       {
         // The page opens at once, but connecting expands the tree later.
         name: 'health',
         start: async (name) => {
           await disconnect(workbench);
           hold();
-          await workbench.contextMenu(workbench.row('Local'), 'Show Health (Monitor)');
+          await workbench.contextMenu(workbench.row('Local'), 'Show Health');
           await workbench.tab('Local Health').waitFor();
           await switchTo(`notes-${name}`);
         },
@@ -358,7 +358,7 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
       },
       {
         name: 'fork',
-        start: menuHeld('Subtree', 'Fork into Sandbox'),
+        start: menuHeld('Import and Export', 'Fork into Sandbox'),
         notice: /Waiting for your answer: Copy/,
         resume: async () => {
           await cancelQuestion();

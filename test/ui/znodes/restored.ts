@@ -74,7 +74,7 @@ export const restored = (scene: () => Scene) =>
       await workbench.tab(PLAN).dblclick();
       await tile().waitFor();
       const caches = await workbench.rowByPath('Local', 'caches');
-      await workbench.contextMenu(caches, 'Browse', 'Show Hash Ring');
+      await workbench.contextMenu(caches, 'Show Hash Ring');
       await preset().selectOption('nginx-consistent');
       await page().locator('[data-section="details"] > summary').click();
       await page().getByText('Algorithm verified against results from nginx').waitFor();

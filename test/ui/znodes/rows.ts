@@ -86,7 +86,7 @@ export const rows = (scene: () => Scene, prod: () => Scene) =>
 
     it('filters instances by the address that their rows show', async () => {
       const instances = () => tree.childrenOf('Local', 'a-rows', 'inventory');
-      await workbench.contextMenu(await row('inventory'), 'Browse', 'Filter Children…');
+      await workbench.contextMenu(await row('inventory'), 'Filter Children…');
       await workbench.quickInput.title('Filter Children');
       await workbench.quickInput.fill('2.1:80');
       await workbench.quickInput.accept();

@@ -80,10 +80,7 @@ export const subtrees = (scene: () => Scene) =>
     const field = (name: string) => form().getByRole('textbox', { name });
     const replaceAll = () => form().getByRole('button', { name: 'Replace All' });
     const openFind = async (name: string): Promise<void> => {
-      await workbench.contextMenu(
-        await tree.rowByPath('Local', name),
-        'Find and Replace (Search)…',
-      );
+      await workbench.contextMenu(await tree.rowByPath('Local', name), 'Find and Replace…');
       await form().getByText(`In Local, /${name} and below`).waitFor();
     };
     const undoReplace = async (message: string): Promise<void> => {
@@ -221,12 +218,12 @@ export const subtrees = (scene: () => Scene) =>
       // More matches than the tree shows on one page.
       await kazoo.createMany('/coded/tmp-', 520);
       const row = () => tree.rowByPath('Local', 'coded');
-      await workbench.contextMenu(await row(), 'Browse', 'Filter Children…');
+      await workbench.contextMenu(await row(), 'Filter Children…');
       await quickInput.title('Filter Children');
       await quickInput.fill('tmp-*');
       await quickInput.accept();
       await expect.poll(() => tree.description('Local', 'coded')).toContain('tmp-* (520)');
-      await workbench.contextMenu(await row(), 'Browse', 'Delete Matching Children…');
+      await workbench.contextMenu(await row(), 'Delete Matching Children…');
       const checked = page.locator('.quick-input-count');
       await checked.getByText('520 Selected').waitFor();
       await page.locator('.quick-input-list .label-name').first().click();
@@ -258,7 +255,11 @@ export const subtrees = (scene: () => Scene) =>
 
     it('exports a subtree to a file and imports the selected changes', async () => {
       const { quickInput } = workbench;
-      await workbench.contextMenu(await tree.rowByPath('Local', 'app'), 'Subtree', 'Export…');
+      await workbench.contextMenu(
+        await tree.rowByPath('Local', 'app'),
+        'Import and Export',
+        'Export…',
+      );
       const file = join(workbench.workspace, 'app.znodes.yaml');
       await quickInput.title('Export /app and Below');
       await quickInput.pick('YAML File');
@@ -269,7 +270,11 @@ export const subtrees = (scene: () => Scene) =>
       await kazoo.set('/app/db', 'changed');
       await kazoo.delete('/app/cache');
       await kazoo.create('/app/more');
-      await workbench.contextMenu(await tree.rowByPath('Local', 'app'), 'Subtree', 'Import…');
+      await workbench.contextMenu(
+        await tree.rowByPath('Local', 'app'),
+        'Import and Export',
+        'Import…',
+      );
       await quickInput.chooseFile(file);
       const changes = workbench.pane('Changes');
       await expect
@@ -313,7 +318,11 @@ export const subtrees = (scene: () => Scene) =>
       const { quickInput } = workbench;
       const ann = { scheme: 'digest', id: 'ann:bHmvZ0nfbwBGOkLDbEg3Lv+2xlE=', perms: 'r' };
       await kazoo.setAcl('/app/db', [{ scheme: 'world', id: 'anyone', perms: 'cdrwa' }, ann]);
-      await workbench.contextMenu(await tree.rowByPath('Local', 'app'), 'Subtree', 'Export…');
+      await workbench.contextMenu(
+        await tree.rowByPath('Local', 'app'),
+        'Import and Export',
+        'Export…',
+      );
       await quickInput.pick('Folder');
       const folder = join(workbench.workspace, 'backup');
       await quickInput.saveFile('app', folder);
@@ -329,7 +338,11 @@ export const subtrees = (scene: () => Scene) =>
         const { quickInput } = workbench;
         const importFile = async (name: string, text: string): Promise<void> => {
           await writeFile(join(workbench.workspace, name), text);
-          await workbench.contextMenu(await tree.rowByPath('Local', 'app'), 'Subtree', 'Import…');
+          await workbench.contextMenu(
+            await tree.rowByPath('Local', 'app'),
+            'Import and Export',
+            'Import…',
+          );
           await quickInput.chooseFile(join(workbench.workspace, name));
         };
         await importFile(
@@ -352,7 +365,11 @@ export const subtrees = (scene: () => Scene) =>
       const folder = join(workbench.workspace, 'products');
       await mkdir(folder);
       await writeFile(join(folder, 'solrconfig.xml'), '<config/>');
-      await workbench.contextMenu(await tree.rowByPath('Local', 'app'), 'Subtree', 'Import…');
+      await workbench.contextMenu(
+        await tree.rowByPath('Local', 'app'),
+        'Import and Export',
+        'Import…',
+      );
       await quickInput.chooseFile(folder); // Enter only navigates into the folder
       await quickInput.option('solrconfig.xml').waitFor();
       await quickInput.widget.getByRole('button', { name: 'Import' }).click();
@@ -418,7 +435,11 @@ export const subtrees = (scene: () => Scene) =>
       const rate = 'zookeeperWorkbench.edit.requestsPerSecond';
       await workbench.updateUserSettings({ [rate]: 5 });
       onTestFinished(() => workbench.updateUserSettings({ [rate]: null }));
-      await workbench.contextMenu(await tree.rowByPath('Local', 'big'), 'Subtree', 'Show Sizes');
+      await workbench.contextMenu(
+        await tree.rowByPath('Local', 'big'),
+        'Stat, Sizes and Quota',
+        'Show Sizes',
+      );
       await form()
         .getByText(/^\d+ of 301 znodes measured/)
         .waitFor();
@@ -430,7 +451,7 @@ export const subtrees = (scene: () => Scene) =>
     });
 
     longIt('shows sizes in a table that can sort, drill down and reveal the znode', async () => {
-      await workbench.contextMenu(tree.row('Local'), 'Subtree', 'Show Sizes');
+      await workbench.contextMenu(tree.row('Local'), 'Root Znode', 'Show Sizes');
       await form()
         .getByText(/znodes with .* of data\./)
         .waitFor();
@@ -457,14 +478,14 @@ export const subtrees = (scene: () => Scene) =>
     longIt('forks a subtree into the sandbox', async () => {
       const { sideBar } = workbench;
       const config = await sideBar.rowByPath('Local', 'config');
-      await workbench.contextMenu(config, 'Subtree', 'Fork into Sandbox');
+      await workbench.contextMenu(config, 'Import and Export', 'Fork into Sandbox');
       // A child of /config was deleted, but none is sequential, so there is nothing to ask.
       await workbench.notifications.find('Copied 3 znodes of /config from Local into the sandbox.');
       await sideBar.expand('Sandbox', 'config');
       await expect.poll(() => sideBar.childrenOf('Sandbox', 'config')).toContain('search');
       await kazoo.set('/config/search', 'off');
       await kazoo.setAcl('/config/pool', [{ scheme: 'world', id: 'anyone', perms: 'w' }]);
-      await workbench.contextMenu(config, 'Subtree', 'Fork into Sandbox');
+      await workbench.contextMenu(config, 'Import and Export', 'Fork into Sandbox');
       const question = await Dialog.find(workbench.page);
       expect(await question.text()).toContain('1 znode will change.');
       await question.press('Overwrite');

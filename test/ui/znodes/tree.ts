@@ -243,11 +243,7 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
 
     longIt('filters the children of a znode', async () => {
       const askForFilter = async (text: string): Promise<void> => {
-        await workbench.contextMenu(
-          await tree.rowByPath('Local', 'wide'),
-          'Browse',
-          'Filter Children…',
-        );
+        await workbench.contextMenu(await tree.rowByPath('Local', 'wide'), 'Filter Children…');
         await workbench.quickInput.title('Filter Children');
         await workbench.quickInput.fill(text);
         await workbench.quickInput.accept();
@@ -329,7 +325,7 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
       ]);
       expect(await tooltip.locator('img, a, strong, .codicon').count()).toBe(0);
       const dubbo = () => tree.rowByPath('Local', 'names', '10.0.0.7:20880');
-      await workbench.contextMenu(await dubbo(), 'Copy Znode Path');
+      await workbench.contextMenu(await dubbo(), 'Copy', 'Copy Znode Path');
       await expect.poll(clipboard).toBe(`/names/${DUBBO}`);
       await workbench.contextMenu(await dubbo(), 'Copy', 'Copy Name');
       await expect.poll(clipboard).toBe(DUBBO);
@@ -360,7 +356,7 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
         await expect
           .poll(() => tree.description('Local', 'names'))
           .toMatch(/waiting for the server$/);
-        await workbench.contextMenu(inside, 'Copy Znode Path');
+        await workbench.contextMenu(inside, 'Copy', 'Copy Znode Path');
         await expect.poll(clipboard).toBe('/unlisted/inside');
       } finally {
         link().resume();

@@ -8,11 +8,11 @@ import type { Services } from '../../shared/services';
 
 /** Registers *Rebalance Clients…*. The implementation loads on first use. */
 export function registerBalance(services: Services): Disposable {
-  const { sessions, connections, samplers, rollouts, ui, log } = services;
+  const { connections, samplers, rollouts, log } = services;
   const store = new DisposableStore();
   const documents = store.add(new ResponseDocuments('zkrebalance'));
   const run = async (row?: { readonly connectionId?: string }): Promise<void> => {
-    const session = await chooseSession(sessions, ui, connections, row?.connectionId);
+    const session = await chooseSession(services, row?.connectionId);
     const sampler = session && (await samplers.get()).of(session.id);
     if (!session || !sampler) return;
     const { ClientReader } = await import('../../../services/operations/balance/clientReader');

@@ -59,7 +59,7 @@ type Answer = 'start' | 'servers' | 'health' | 'gone' | 'access';
 export async function startRollout(services: Services, choices: RolloutChoices): Promise<void> {
   const { sessions, connections, rollouts } = services;
   const { isResize, only } = choices;
-  const session = await chooseSession(sessions, services.ui, connections, choices.connectionId);
+  const session = await chooseSession(services, choices.connectionId);
   const sampler = session && (await services.samplers.get()).of(session.id);
   if (!session || !sampler) return;
   const connectionId = session.id;

@@ -62,7 +62,6 @@ export const Commands = {
   znodeCreate: 'zookeeperWorkbench.znode.create',
   znodeAcl: 'zookeeperWorkbench.znode.acl',
   znodeQuota: 'zookeeperWorkbench.znode.quota',
-  connectionWhoAmI: 'zookeeperWorkbench.connection.whoAmI',
   bookmarkAdd: 'zookeeperWorkbench.bookmark.add',
   bookmarkRemove: 'zookeeperWorkbench.bookmark.remove',
   bookmarkRename: 'zookeeperWorkbench.bookmark.rename',
@@ -152,7 +151,7 @@ export const ContextKeys = {
   hasOpenedZnode: 'zookeeperWorkbench:hasOpenedZnode',
   /** Whether the active editor is a diff against an earlier value of a znode. */
   isEarlierValueDiff: 'zookeeperWorkbench:isEarlierValueDiff',
-  /** Whether *Reset Save Choices* has anything to reset. */
+  /** Whether *Ask Again Before Saving* has anything to reset. */
   hasSaveChoices: 'zookeeperWorkbench:hasSaveChoices',
   hasHexEditor: 'zookeeperWorkbench:hasHexEditor',
   hasFindResults: 'zookeeperWorkbench:hasFindResults',

@@ -19,9 +19,9 @@ interface MenuItem {
 /**
  * Decides what a missing first argument means for a command.
  *
- * - `focused`: only the Connections view's context menu offers it, and a right-click focuses the row
+ * - `focused`: only the ZooKeeper view's context menu offers it, and a right-click focuses the row
  * - `unknown`: it may come from an inline button, which doesn't move the focus, or from another view
- * - `none`: it needs no row of the Connections view
+ * - `none`: it needs no row of the ZooKeeper view
  */
 export function findDroppedRow(menus: Menus, command: string): 'focused' | 'unknown' | 'none' {
   const isOwn = (item: MenuItem): boolean => item.command === command;

@@ -6,11 +6,11 @@ import { mayTakeFocus } from './focus';
 export interface SandboxHost {
   /** The bundle of the server's worker thread. */
   readonly workerFile: string;
-  /** Shows the Connections view: a connection added while it is hidden would not expand. */
+  /** Shows the ZooKeeper view: a connection added while it is hidden would not expand. */
   readonly showView: () => Promise<void>;
   readonly connect: (connectionId: string) => Promise<void>;
   readonly disconnect: (connectionId: string) => Promise<void>;
-  /** Shows a progress bar in the Connections view. The caller reports the task's failure. */
+  /** Shows a progress bar in the ZooKeeper view. The caller reports the task's failure. */
   readonly showProgress: (task: Promise<unknown>) => void;
 }
 

@@ -99,7 +99,7 @@ export async function deleteZnodes(
 /** Returns the id of the connection that all selected znodes belong to. */
 function checkSelection(places: readonly ZnodeLocation[]): string {
   const [first] = places;
-  if (!first) throw new UserError(l10n.t('Select a znode in the Connections view first.'));
+  if (!first) throw new UserError(l10n.t('Select a znode in the ZooKeeper view first.'));
   for (const { connectionId, path } of places) {
     if (connectionId !== first.connectionId) {
       throw new UserError(l10n.t('Select znodes from only one connection.'));

@@ -116,10 +116,10 @@ export class ZnodeSelection {
     if (!other) return only;
     return ui.pick({
       title: l10n.t('Which Znode?'),
-      placeholder: l10n.t('The editor and the Connections view show different znodes.'),
+      placeholder: l10n.t('The editor and the ZooKeeper view show different znodes.'),
       items: [
         this.item(only, l10n.t('in the editor')),
-        this.item(other, l10n.t('selected in the Connections view')),
+        this.item(other, l10n.t('selected in the ZooKeeper view')),
       ],
     });
   }
@@ -146,7 +146,7 @@ export class ZnodeSelection {
   }
 
   private noSelectionError(): Error {
-    return new UserError(l10n.t('First open a znode or select one in the Connections view.'));
+    return new UserError(l10n.t('First open a znode or select one in the ZooKeeper view.'));
   }
 }
 

@@ -187,5 +187,5 @@ export function getActiveEarlierValue(): (ZnodeLocation & { readonly view: numbe
 export function requireZnode(target: unknown): ZnodeLocation {
   const znode = toZnodeLocation(target) ?? getActiveEditorZnode();
   if (znode) return znode;
-  throw new UserError(l10n.t('First open a znode or select one in the Connections view.'));
+  throw new UserError(l10n.t('First open a znode or select one in the ZooKeeper view.'));
 }

@@ -368,10 +368,10 @@ export class ZnodeFileSystem extends DisposableOwner implements vscode.FileSyste
 /** The kind of access that failed. */
 type Intent = 'read' | 'write';
 
-/** Fails the file operations that are only supported in the Connections view. */
+/** Fails the file operations that are only supported in the ZooKeeper view. */
 function refuseOperation(uri: vscode.Uri): never {
   throw vscode.FileSystemError.NoPermissions(
-    l10n.t('{0}: create, move and delete znodes in the Connections view.', uri.path),
+    l10n.t('{0}: create, move and delete znodes in the ZooKeeper view.', uri.path),
   );
 }
 

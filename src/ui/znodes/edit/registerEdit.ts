@@ -5,10 +5,8 @@ import type { Disposable } from '../../../base/disposable';
 import { lazy } from '../../../base/lazy';
 import { UserError } from '../../../base/userError';
 import { bytes } from '../../../domain/common/numbers';
-import { displayName } from '../../../domain/znodes/displayName';
 import type { ZPath } from '../../../domain/znodes/path';
 import type { BeforeImage } from '../../../services/znodes/undo/journal';
-import { readIdentities } from '../../../zk/api/permission';
 import type { WriteEntry } from '../../../zk/api/writer';
 import { registerCommands } from '../../shared/host/commands';
 import { Commands, DROP_COMMAND, KeyCommands } from '../../shared/host/contributions';
@@ -27,7 +25,7 @@ const HINT_MS = 8_000;
 
 /** The commands that create, delete, copy and move znodes, edit ACLs and quotas, and undo changes. */
 export function registerEdit(services: Services): Disposable {
-  const { selection, treeSelection, rings, moves, ui, log } = services;
+  const { selection, treeSelection, rings, moves, log } = services;
   const context = {
     ...services,
     describeRingImpact: rings.describeRingImpact,
@@ -94,14 +92,6 @@ export function registerEdit(services: Services): Disposable {
       const { undoChange, undoLastChange } = await import('./undo');
       return typeof id === 'string' ? undoChange(id, context) : undoLastChange(context);
     },
-    [Commands.connectionWhoAmI]: async (...args) => {
-      const { session, target } = await selection.resolveContext(args);
-      const who = await readIdentities(session.client);
-      ui.notify({
-        severity: 'info',
-        message: describeIdentities(who, session.identity, target.name),
-      });
-    },
   });
   return vscode.Disposable.from(commands, writes, checkForInterruptedMoves(services));
 }
@@ -122,27 +112,6 @@ function checkForInterruptedMoves(services: Services): Disposable {
 
 async function show(connectionId: string, path: ZPath): Promise<void> {
   await vscode.commands.executeCommand(Commands.znodeGoTo, znodeUri(connectionId, path));
-}
-
-function describeIdentities(
-  who: Awaited<ReturnType<typeof readIdentities>>,
-  identity: string | undefined,
-  name: string,
-): string {
-  if (who) {
-    const names = who.map(({ scheme, user }) => displayName(`${scheme}:${user}`));
-    return l10n.t('Signed in to {0} as {1}.', name, names.join(', '));
-  }
-  return identity === undefined
-    ? l10n.t(
-        'The server cannot report your identity (it is older than 3.7), and {0} has no credentials.',
-        name,
-      )
-    : l10n.t(
-        'The server cannot report your identity (it is older than 3.7). {0} signs in as {1}.',
-        name,
-        identity,
-      );
 }
 
 /** Reads data from local files, the clipboard and the active editor. */

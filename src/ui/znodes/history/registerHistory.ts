@@ -14,7 +14,7 @@ import { requireSession } from '../../shared/znodes/znodeSelection';
  * Registers the commands that read an ensemble's history from the undo journal, snapshots and transaction logs.
  */
 export function registerHistory(services: Services): vscode.Disposable {
-  const { connections, sessions, selection, ui, log } = services;
+  const { connections, log } = services;
   const context = {
     ...services,
     ...createSandboxHost(services.extensionUri),
@@ -37,10 +37,9 @@ export function registerHistory(services: Services): vscode.Disposable {
     [Commands.historyShow]: async (clicked) => {
       // Without a clicked znode, show the history of a whole connection.
       const location = toZnodeLocation(clicked);
-      const connectionId = location?.connectionId ?? selection.connectionId([]);
       const session = location
         ? requireSession(services, location.connectionId)
-        : await chooseSession(sessions, ui, connections, connectionId);
+        : await chooseSession(services);
       if (!session) return;
       const target = connections.find(session.id) ?? { name: session.id };
       await (await history.get()).show({ session, path: location?.path ?? ROOT, target });

@@ -40,7 +40,7 @@ export function registerTreeCommands(
 
   const requireBranch = (node: BranchNode | undefined) => {
     const branch = node && provider.branch(node);
-    if (!branch) throw new UserError(l10n.t('Select a znode in the Connections view first.'));
+    if (!branch) throw new UserError(l10n.t('Select a znode in the ZooKeeper view first.'));
     return { node, branch };
   };
 

@@ -208,10 +208,10 @@ async function locateError(
   clues: ErrorClues,
   title: string,
 ): Promise<LocatedError | undefined> {
-  const { sessions, connections, selection, findings, ui } = services;
+  const { sessions, connections, findings, ui } = services;
   if (clues.paths.length === 0 && clues.sessionId === undefined && !clues.error) return undefined;
   const session = sessions.all().some(({ hasConnected }) => hasConnected)
-    ? await chooseSession(sessions, ui, connections, selection.connectionId([]))
+    ? await chooseSession(services)
     : undefined;
   if (!session?.hasConnected) {
     if (!clues.error) return undefined;

@@ -22,7 +22,7 @@ import { ConnectionsProvider } from './provider';
 import { addRecentZnode } from './recentZnodes';
 import { ConnectionsView } from './view';
 
-/** Registers the *Connections* view and its commands. */
+/** Registers the *ZooKeeper* view and its commands. */
 export function registerTree(services: Services): Disposable {
   const { sessions, rings, treeSelection, memento } = services;
   const store = new DisposableStore();

@@ -24,7 +24,7 @@ const EXPAND = { select: false, focus: false, expand: true };
 type RevealOptions = Parameters<vscode.TreeView<TreeNode>['reveal']>[1];
 
 /**
- * The *Connections* view. Expanding an item starts its watches, and new connections expand
+ * The *ZooKeeper* view. Expanding an item starts its watches, and new connections expand
  * automatically.
  */
 export class ConnectionsView extends DisposableOwner {

@@ -42,8 +42,8 @@ export async function loadTest(services: Services, target: unknown): Promise<voi
   if (typeof facts === 'string') throw new UserError(facts);
   const stepped = facts && designSteppedTest(facts);
   const test = stepped ?? BURST;
-  const { ui, sessions, connections, extensionUri, usageFolder } = services;
-  const connectionId = named ?? (await chooseSession(sessions, ui, connections))?.id;
+  const { ui, connections, extensionUri, usageFolder } = services;
+  const connectionId = named ?? (await chooseSession(services))?.id;
   if (connectionId === undefined) return;
   const requireAllowed = (): string => {
     const profile = connections.find(connectionId);
