@@ -120,6 +120,8 @@ export const FAULTS = {
     }),
   },
   'duplicate myid': {
+    // If another fault takes that ID off the server's list, it won't start, and its log says why.
+    rule: 'myid',
     apply: (lab, n, other) => lab.start(n, { myid: other }),
   },
   'four members listed': {
