@@ -130,11 +130,10 @@ function buildModel(sample: EnsembleSample): EnsembleModel {
   const configured = listedVoters ?? gauges?.voters ?? sample.configured?.voters;
   // Without a configuration, the leader may have followers that are not in our list.
   const voters = isStandalone ? 1 : (configured ?? Math.max(voting.length, led ?? 0));
-  const leader = isContested ? undefined : (leaders[0] ?? inferLeader(voting, voters));
   // A shared address may lead to a server that is already counted.
-  const live = voting.filter(
-    (one) => one.isShared !== true && (one === leader || VOTING_ROLES.includes(roleOf(one))),
-  );
+  const own = voting.filter(({ isShared }) => isShared !== true);
+  const leader = isContested ? undefined : (leaders[0] ?? inferLeader(own, voters));
+  const live = own.filter((one) => one === leader || VOTING_ROLES.includes(roleOf(one)));
   // Keeper has counted dead followers as in sync (ClickHouse#54173), so it vouches for no one.
   const isDoubtful = sampleOf(leader)?.isKeeper === true && (led ?? 0) > live.length;
   const counted = led === undefined || isDoubtful ? undefined : Math.min(led, voters);
@@ -220,8 +219,11 @@ function ownIdOf(member: MemberSample): number | undefined {
 
 /** A leader with `leaderServes=no` responds as if it had no quorum, while all others follow. */
 function inferLeader(voting: readonly MemberSample[], voters: number): MemberSample | undefined {
-  const [candidate, ...more] = voting.filter((server) => roleOf(server) !== 'follower');
-  const isOnly = more.length === 0 && voting.length === voters && voters > 1;
+  // Once every voter has an address, a further one, such as a load balancer's, adds no voter.
+  const listed = voting.filter(({ isVoter }) => isVoter === true);
+  const all = listed.length === voters ? listed : voting;
+  const [candidate, ...more] = all.filter((server) => roleOf(server) !== 'follower');
+  const isOnly = more.length === 0 && all.length === voters && voters > 1;
   return isOnly && candidate?.kind === 'notServing' ? candidate : undefined;
 }
 

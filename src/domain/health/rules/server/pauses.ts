@@ -59,6 +59,17 @@ export function findPauses(samples: readonly EnsembleSample[], member: MemberSam
   return [...measured, ...silences].sort((a, b) => a.at - b.at);
 }
 
+/**
+ * Whether an address may lead to several servers, so that its last answer doesn't say which one is
+ * silent now. It takes sessions to prove that, and a paused server keeps them from opening. So an
+ * address is also in doubt if it alone has no ID, unless a standalone server answered there.
+ */
+function mayBeShared(member: MemberSample, last: ServerSample, sample?: EnsembleSample): boolean {
+  if (member.isShared === true) return true;
+  const unidentified = sample?.members.filter(({ id }) => id === undefined) ?? [];
+  return member.id === undefined && unidentified.length === 1 && last.role !== 'standalone';
+}
+
 /** Finds runs of timeouts that interrupt a server's answers while other servers still answer. */
 function findSilences(samples: readonly EnsembleSample[], member: MemberSample): Pause[] {
   const pauses: Pause[] = [];
@@ -66,7 +77,8 @@ function findSilences(samples: readonly EnsembleSample[], member: MemberSample):
   let run: EnsembleSample[] = [];
   const endRun = (at: number, kind: Pause['kind']): void => {
     const ms = spanOf(run) + SAMPLE_TIMEOUT_MS;
-    if (before && run.length > 0) pauses.push({ member, wasLeader: leads(before), at, ms, kind });
+    if (before && run.length > 0 && !mayBeShared(member, before, samples.at(-1)))
+      pauses.push({ member, wasLeader: leads(before), at, ms, kind });
   };
   for (const [index, sample] of samples.entries()) {
     const seen = memberAt(sample, member.address);

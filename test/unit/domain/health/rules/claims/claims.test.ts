@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { modelEnsemble } from '../../../../../../src/domain/health/monitoring/ensembleModel';
 import type { MemberSample } from '../../../../../../src/domain/health/monitoring/ensembleSample';
-import { electing } from '../../monitoring/samples';
+import { answered, electing } from '../../monitoring/samples';
 import {
   check,
   failed,
@@ -172,6 +172,60 @@ describe('the claims', () => {
     expect(findings).toMatchObject([
       { claim: 'all-present', causeRules: ['server-paused'], servers: ['s2'] },
     ]);
+  });
+
+  describe('with a load balancer', () => {
+    const balancer = (member: MemberSample, isShared: boolean): MemberSample => ({
+      ...member,
+      ...{ address: 'balancer', id: undefined, isVoter: undefined, isShared },
+    });
+    /** Passes the first query to a server with this role, and the others to a frozen one. */
+    const freezing = (role: 'leader' | 'standalone', isShared: boolean, others: number) =>
+      observe(() => false).map(({ at, members }, index) => ({
+        at,
+        members: [
+          ...members.slice(0, others),
+          balancer(index === 0 ? answered('s1', role) : silent, isShared),
+        ],
+      }));
+    const pausesIn = (samples: ReturnType<typeof freezing>) =>
+      check(samples).findings.filter(({ rule, causeRules = [] }) =>
+        [rule, ...causeRules].includes('server-paused'),
+      );
+
+    it.each([
+      ['the only address', false, 0],
+      ['the only address, and known to be shared', true, 0],
+      ['one more than the members have', false, 3],
+      ['one more than the members have, and known to be shared', true, 3],
+    ])('blame no server for its silence if it is %s', (_, isShared, others) => {
+      const samples = freezing('leader', isShared, others);
+      expect(pausesIn(samples)).toEqual([]);
+      expect(judge(samples)[0]).not.toBe('ccccc');
+    });
+
+    it('do not take a frozen standalone server for one', () => {
+      expect(pausesIn(freezing('standalone', false, 0))).toHaveLength(1);
+    });
+
+    it.each([true, false])('find a leader with leaderServes=no (known: %s)', (isShared) => {
+      const samples = observe((id) => id === 1 && { member: electing('s1') }).map((sample) => ({
+        ...sample,
+        members: [...sample.members, balancer(answered('s2', 'follower'), isShared)],
+      }));
+      expect(samples.map((sample) => modelEnsemble(sample).leader?.id)).toEqual([1, 1, 1, 1, 1]);
+      expect(judge(samples).slice(1)).toEqual([]);
+    });
+
+    it('do not take it for the voter that has no known address', () => {
+      const members = [electing('s1'), answered('s2', 'follower')];
+      const model = modelEnsemble({
+        at: 0,
+        members: [...members, balancer(answered('s2', 'follower'), true)],
+        configured: { voters: 3, observers: 0 },
+      });
+      expect(model.leader).toBeUndefined();
+    });
   });
 
   it('blame the leader if its count is the odd one', () => {
