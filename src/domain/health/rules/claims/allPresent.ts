@@ -95,11 +95,11 @@ const describeNoSpare = ({ voters, observers }: EnsembleModel): RuleFinding => (
 
 const lacksVoters = ({ counted, voters }: EnsembleModel): boolean => (counted ?? voters) < voters;
 
-/** Returns the voters that are out. A dead address that no member needs is not one of them. */
+/** Returns the voters that are out. A shared address, or one that no member needs, is none. */
 export function missingVoters(model: EnsembleModel): MemberSample[] {
   const { absent, present, voters } = model;
   return absent
-    .filter((server) => isVoting(server) && !isUnlisted(server, model))
+    .filter((server) => isVoting(server) && server.isShared !== true && !isUnlisted(server, model))
     .filter(({ isVoter }) => isVoter === true || present < voters);
 }
 

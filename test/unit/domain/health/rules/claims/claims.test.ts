@@ -217,6 +217,16 @@ describe('the claims', () => {
       expect(judge(samples).slice(1)).toEqual([]);
     });
 
+    it('do not list it among the voters that are out', () => {
+      const samples = observe((id) => id === 2 && { member: silent }).map((sample) => ({
+        ...sample,
+        members: [...sample.members, balancer(silent, true)],
+      }));
+      expect(check(samples).findings[0]?.title).toBe(
+        'Reduced quorum: 2 of 3 voters, without server 2',
+      );
+    });
+
     it('do not take it for the voter that has no known address', () => {
       const members = [electing('s1'), answered('s2', 'follower')];
       const model = modelEnsemble({
