@@ -31,6 +31,7 @@ export function chartValues(facts: PlanFacts): string[] {
           'Volumes',
           `\`${formatVolumeSize(data)}\` for \`dataDir\`, \`${formatVolumeSize(log)}\` for \`dataLogDir\``,
         ],
+        ['Open file limit', `${facts.input.ensemble.openFiles}`],
         ['`zoo.cfg`', keys.map(({ key, value }) => `\`${key}=${value}\``).join(', ')],
       ],
     ),

@@ -55,6 +55,12 @@ export function machineInstructions(
           `(cd / && ZOO_LOG_DIR=${TEXT_LOG_DIR} runuser -u zookeeper -- ${RELEASE_DIR}/bin/zkServer.sh --config ${CONF_DIR} start)`,
         ]),
   ];
+  const { dedicatedLogDevice, openFiles } = facts.input.ensemble;
+  const disk = facts.computed.sizing.machine.disk.size;
+  // A unit sets the limit itself.
+  const fileLimit = targets.has('systemd')
+    ? ''
+    : ` Add \`zookeeper - nofile ${openFiles}\` to \`/etc/security/limits.conf\`.`;
   const query = hasTls
     ? `openssl s_client -quiet -connect "$host:${port}" -CAfile ca.pem -cert client.pem 2>/dev/null`
     : `nc -w 2 "$host" ${port}`;
@@ -62,10 +68,10 @@ export function machineInstructions(
     '# Install on each server',
     '',
     ...(hasTls ? certificates(servers.map(({ line }) => line.host)) : []),
-    `1. Install Java, and unpack [Apache’s binary release](https://zookeeper.apache.org/releases.html) as \`${RELEASE_DIR}\`.`,
-    facts.input.ensemble.dedicatedLogDevice
-      ? `2. Mount one disk at \`${DATA_DIR}\`, and the other at \`${LOG_DIR}\`.`
-      : `2. Check that \`${DATA_DIR}\` and \`${LOG_DIR}\` will be on the planned disk.`,
+    `1. Install Java, and unpack [Apache’s binary release](https://zookeeper.apache.org/releases.html) as \`${RELEASE_DIR}\`.${fileLimit}`,
+    dedicatedLogDevice
+      ? `2. Mount one disk of ${bytes(disk / 2)} at \`${DATA_DIR}\`, and another at \`${LOG_DIR}\`.`
+      : `2. Check that \`${DATA_DIR}\` and \`${LOG_DIR}\` will be on a disk of ${bytes(disk)}.`,
     `3. Copy these files to the server${hasTls ? ', without `client.pem` and the `.key` files' : ''}. In their folder, ${isAlone ? '' : 'set `ID` to its ID, as in `ID=1`, and '}run this as root:`,
     '',
     '```sh',

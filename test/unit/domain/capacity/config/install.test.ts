@@ -28,6 +28,17 @@ describe('a first installation', () => {
     );
   });
 
+  it('states the disk size and the open file limit, which no default file sets', () => {
+    const facts = sampleFacts('queue', { diskBytes: 100 * 2 ** 30, openFiles: 300_000 });
+    const { text } = findFile(
+      generateFiles(facts, { targets: new Set(['zoo', 'summary']) }),
+      'PLAN.md',
+    );
+    expect(text).toContain('Mount one disk of 50 GiB at');
+    expect(text).toContain('`zookeeper - nofile 300000`');
+    expect(text).toContain('| Open file limit | 300000 |');
+  });
+
   it('opens no plaintext port on a shared network', () => {
     const files = textsOf(true, ['a.example', '10.0.0.2']);
     const zoo = files.get('zoo.cfg') ?? '';
