@@ -32,7 +32,7 @@ let wanted: string | undefined;
 export function requestFocus(
   path: string,
   sentences: ReportSentences | undefined,
-  current?: number,
+  current?: unknown,
 ): void {
   const inputs = sentences?.groups.flatMap((group) => group.inputs) ?? [];
   if (!inputs.some((input) => isInside(input.path, path))) {

@@ -157,7 +157,7 @@ function listUses({ ensemble }: PlanInput, planned: Evaluation): Use[] {
 
 /**
  * Evaluates the planned servers at a multiple of the stated load: of its clients, requests, watches
- * and znodes, but not of their sizes. A pool's own data stays as planned.
+ * and znodes, and of a pool's data, but not of their sizes.
  */
 export function evaluateGrown(
   input: PlanInput,

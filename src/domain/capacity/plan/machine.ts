@@ -156,12 +156,10 @@ function explainHeap(size: number, load: ZooKeeperLoad, model: Estimates['heap']
     [replyBytes, () => l10n.t('large replies')],
   ];
   const [, name] = parts.reduce((a, b) => (b[0] > a[0] ? b : a));
-  return l10n.t(
-    'The load needs {0} of a {1} heap, mainly for {2}',
-    bytes(needed, 2),
-    bytes(size),
-    name(),
-  );
+  const values = [bytes(needed, 2), bytes(size), name()];
+  return needed > size
+    ? l10n.t('The load needs {0} of heap, mainly for {2}, but gets {1}', ...values)
+    : l10n.t('The load needs {0} of a {1} heap, mainly for {2}', ...values);
 }
 
 function sizeCores(

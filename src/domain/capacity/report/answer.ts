@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { bytes, formatLongTime, short } from '../../common/numbers';
-import { BYTES_PER_SECOND, formatQuantity } from '../../common/quantity';
+import { BYTES, BYTES_PER_SECOND, formatQuantity } from '../../common/quantity';
 import { TYPICAL_DISK_BANDWIDTH } from '../inputs/costs';
 import type { PlanInput } from '../inputs/inputFields';
 import { isUnproven } from '../plan/calibration';
@@ -92,10 +92,18 @@ function describeServers(
 }
 
 /** Lists what the plan assumes, although it could be measured. */
-export function listAssumptions({ input, computed: { shape } }: PlanFacts): string[] {
+export function listAssumptions({ input, computed: { shape, pool } }: PlanFacts): string[] {
   const { ensemble, ownLoad, loadTest } = input;
   const watchers = countWatchersPerWrite(ownLoad);
   return [
+    pool !== undefined &&
+      input.pool.instanceTypes.length === 0 &&
+      l10n.t(
+        'A pool server handles {0} requests/s, with {1} of memory and {2} of disk.',
+        short(pool.type.requestsPerSecond),
+        formatQuantity(pool.type.memoryBytes, BYTES),
+        formatQuantity(pool.type.diskBytes, BYTES),
+      ),
     shape.basis === 'assumed' &&
       (loadTest
         ? l10n.t('Throughput is a guess from a load test of other requests. Measure it again.')

@@ -85,7 +85,7 @@ function describePool({ input }: PlanFacts, { size, type }: PoolChoice): ReportT
     value: servers === 1 ? l10n.t('1 server') : l10n.t('{0} servers', servers),
     reason: instanceTypes.length > 1 ? l10n.t('{0}: {1}', type.name, reason) : reason,
     state: 'raised',
-    input: { path: 'pool.instanceTypes', isSet: instanceTypes.length > 0 },
+    input: { path: 'pool.instanceTypes', value: [type], isSet: instanceTypes.length > 0 },
   };
 }
 

@@ -38,7 +38,7 @@ export interface ReportTile {
   /** A smaller value for the input that still holds the stated load, in bytes. */
   readonly minimum?: number;
   /** The input that states the size, and the value that would keep it as it is. */
-  readonly input: { readonly path: string; readonly value?: number; readonly isSet: boolean };
+  readonly input: { readonly path: string; readonly value: unknown; readonly isSet: boolean };
 }
 
 /** The resources in the order in which they run out. Factors are multiples of today's load. */

@@ -24,7 +24,7 @@ export function cacheDemand(
   const lambda = gets + input.setsPerSecond * peakFactor * loadFactor;
   const misses = gets * (1 - hitRatioGoal);
   const held = itemsHeld ?? itemsForHitRatio(items, zipfExponent, hitRatioGoal);
-  const memory = held * (input.itemBytes + input.itemOverheadBytes);
+  const memory = loadFactor * held * (input.itemBytes + input.itemOverheadBytes);
   const limit = input.backingStorePerSecond;
   const isModulo = findPreset(poolInput.preset)?.instability === 'modulo';
   /** The planned failures leave `survivors`, which are cold for every key that moved to them. */

@@ -40,7 +40,9 @@ export function databaseDemand(
   const reads = input.readsPerSecond * input.peakFactor * loadFactor;
   const writes = input.writesPerSecond * input.peakFactor * loadFactor;
   const years = input.planMonths / 12;
-  const disk = input.datasetBytes * (1 + input.growthPerYear) ** years * replicationFactor;
+  // The load is a multiple of today's, so it first uses up the room that was planned for growth.
+  const growth = Math.max(loadFactor, (1 + input.growthPerYear) ** years);
+  const disk = input.datasetBytes * growth * replicationFactor;
   return {
     lambda: () => reads * readQuorum + writes * replicationFactor,
     because: l10n.t(

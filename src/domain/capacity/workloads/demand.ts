@@ -15,8 +15,8 @@ export interface Demand {
   /** Fraction of requests that go to the most popular key, before the key is split. */
   readonly hotShare: number;
   /**
-   * The number of items that a cache needs for its hit ratio. Kept for reuse, because it is
-   * expensive to compute and doesn't depend on the load.
+   * The number of items that a cache needs for its hit ratio at the stated load. Kept for reuse,
+   * because it is expensive to compute.
    */
   readonly itemsHeld?: number;
   /** Returns additional constraints on the servers that remain after failures. */

@@ -24,8 +24,8 @@ export function metadataDemand(
   const clients = Math.max(1, Math.round(input.busyClients * loadFactor));
   const { writeShare } = input;
   const work = 1 + writeShare * (input.replicas - 1);
-  const entries = input.files + input.directories;
-  const memory = entries * input.entryBytes * input.replicas;
+  const [files, directories] = [input.files * loadFactor, input.directories * loadFactor];
+  const memory = (files + directories) * input.entryBytes * input.replicas;
   const offeredRate = (service: number): number => clients / (input.thinkMs / 1000 + service);
   return {
     lambda: input.inZooKeeper
@@ -59,12 +59,15 @@ export function metadataDemand(
       if (pool !== undefined) reportClosedNetwork(input, clients, work, pool, report);
     },
     zooKeeper: () =>
-      metadataLoad(input, {
-        clients,
-        watchingClients,
-        rate: offeredRate(ensemble.clientRoundTripMs / 1000),
-        locks: input.locksPerSecond * loadFactor,
-      }),
+      metadataLoad(
+        { ...input, files, directories },
+        {
+          clients,
+          watchingClients,
+          rate: offeredRate(ensemble.clientRoundTripMs / 1000),
+          locks: input.locksPerSecond * loadFactor,
+        },
+      ),
   };
 }
 

@@ -186,8 +186,6 @@ export function parseInputValue(
   }
 }
 
-const SERVERS: FieldPath = ['pool', 'instanceTypes'];
-
 /** Returns the initial value for a newly added input or system. */
 export function getInitialValue(where: string): unknown {
   const path = parseFieldPath(where);
@@ -199,7 +197,6 @@ export function getInitialValue(where: string): unknown {
       ),
     );
   }
-  if (where === pathText(SERVERS)) return [{ name: 'server', requestsPerSecond: 10_000 }];
   const field = fieldAt(path);
   // An open input's default would show as an empty box.
   if (field?.kind === 'number' && field.isOpen) return field.typical?.[0] ?? 0;

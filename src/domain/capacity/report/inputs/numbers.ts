@@ -27,7 +27,11 @@ export function validateNumber(
     bare !== 0 &&
     (value === undefined || !matchesDefaultUnit(measure, shown))
   ) {
-    return describeMissingUnit(bare, measure, shown);
+    return describeMissingUnit(
+      bare,
+      measure,
+      unitOf(shown) || unitOf(examplesOf(field, measure)[0]),
+    );
   }
   const { minimum, maximum, whole } = field;
   const [first, second] = possibleMeanings(text, measure);
@@ -46,11 +50,10 @@ export function validateNumber(
 /** For small integer fields, show the range, because examples like `500 or 20k` would not help. */
 const SMALL_RANGE = 1000;
 
-function describeMissingUnit(bare: number, measure: Measure, shown: string): string {
+function describeMissingUnit(bare: number, measure: Measure, unit: string): string {
   if (measure.ambiguousUpTo !== undefined) {
     return l10n.t('Enter {0} or {1}.', `${bare}%`, formatQuantity(bare, measure));
   }
-  const unit = unitOf(shown) || unitOf(measure.examples[0]);
   return l10n.t(
     'Include a unit, such as {0}.',
     unit.startsWith('/') ? `${bare}${unit}` : `${bare} ${unit}`,

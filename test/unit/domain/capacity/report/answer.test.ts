@@ -79,6 +79,35 @@ describe('the answer of a plan', () => {
     expect(rows?.map(({ label }) => label)).toEqual(['Pool: disk', 'Partitions in total']);
   });
 
+  it.each([
+    // The disks are sized for a year of 50% growth.
+    ['database', { datasetBytes: 20e12 }, 'Pool: disk', 1.5],
+    ['cache', { items: 1e9 }, 'Pool: memory', 1],
+    ['metadata', { files: 5e9 }, 'Pool: memory', 1],
+  ])('counts the data of a %s as part of its load', (use, data, label, factor) => {
+    const inputs = { ...(getInitialValue(`uses.${use}`) as object), ...data };
+    const first = report({ uses: { [use]: inputs } }).runsOut?.rows[0];
+    expect(first?.label).toBe(label);
+    expect(first?.factor).toBeCloseTo(factor, 1);
+  });
+
+  it('counts files that are stored as znodes as part of the load', () => {
+    const metadata = { ...(getInitialValue('uses.metadata') as object), inZooKeeper: true };
+    const rows = report({ uses: { metadata } }).runsOut?.rows;
+    expect(rows?.find(({ label }) => label === 'Memory')?.factor).toBeLessThan(3);
+  });
+
+  it('says what it assumes of a pool server, and starts from that when you enter yours', () => {
+    const uses = { database: getInitialValue('uses.database') };
+    const { assumptions, tiles } = report({ uses });
+    expect(assumptions[0]).toBe(
+      'A pool server handles 10,000 requests/s, with 32 GiB of memory and 2 TB of disk.',
+    );
+    const entered = report({ uses, pool: { instanceTypes: tiles[0]?.input.value } });
+    expect(entered.tiles[0]).toMatchObject({ value: '5 servers', input: { isSet: true } });
+    expect(entered.assumptions).toEqual(assumptions.slice(1));
+  });
+
   it('gives no green check to a plan with almost no headroom', () => {
     expect(report(testedPlan(1.1)).answer).toMatchObject({
       tone: 'warning',
@@ -147,6 +176,9 @@ describe('the answer of a plan', () => {
     expect(tiles.filter(({ state }) => state === 'tooSmall').map(({ id }) => id)).toEqual([
       'memory',
     ]);
+    expect(
+      report({ ownLoad: { znodes: 1e6 }, ensemble: { heapBytes: 64 * MIB } }).tiles[1]?.reason,
+    ).toMatch(/^The load needs \d+ MiB of heap, mainly for 1,000,000 znodes, but gets 64 MiB$/);
   });
 
   it('passes a machine between need and recommendation, with a caution', () => {

@@ -76,7 +76,7 @@ describe('the plan editor page', () => {
     ['uses.solr.nodes', 41, { value: 41 }],
     ['uses.solr.nodes', ' ', {}],
     ['uses.solr.nodes', '1.5', { problem: 'Enter a whole number.' }],
-    ['ensemble.memoryBytes', '16', { problem: 'Include a unit, such as 16 MiB.' }],
+    ['ensemble.memoryBytes', '16', { problem: 'Include a unit, such as 16 GiB.' }],
     ['ensemble.logDevice', 'hdd', { value: 'hdd' }],
     ['ensemble.tls', 'false', { value: false }],
     ['pool.presetOptions', '', { problem: 'Change this in the plan file.' }],
@@ -123,7 +123,7 @@ describe('the plan editor page', () => {
     ]);
     const servers = 'pool.instanceTypes';
     const text = changeInputs(cache, [
-      { path: parseFieldPath(servers), value: getInitialValue(servers) },
+      { path: parseFieldPath(servers), value: [{ name: 'server', requestsPerSecond: 10_000 }] },
     ]);
     const { groups } = listEditableInputs(text);
     expect(groups.flatMap(({ inputs }) => inputs.map((input) => input.text))).toContain('10k/s');
