@@ -31,7 +31,7 @@ export const chinese = (scene: () => Scene) =>
       await workbench.page.getByText('此文件夹设置中的连接在受限模式下会隐藏').waitFor();
       expect(await workbench.sideBar.rows()).toEqual([]);
       await workbench.sideBar.root.getByRole('button', { name: '启动沙盒' }).click();
-      await workbench.statusItem('沙盒: 已连接').waitFor();
+      await workbench.statusItem('沙盒：已连接').waitFor();
     });
 
     longIt('shows the Sizes page in Chinese', async () => {

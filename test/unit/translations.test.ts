@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { extractStrings } from '../../scripts/l10n.mjs';
@@ -29,12 +29,34 @@ function findProblems(english: Texts, translated: Texts): string[] {
 }
 
 /** Literal translations that operators don't use. The glossary in l10n/ has the right terms. */
-const AVOIDED_TERMS = /仲裁|法定人数|领导者|跟随者|观察者|实时集群|键入|放置算法|均等份额|写入时间/;
+const AVOIDED_TERMS =
+  /仲裁|法定人数|领导者|跟随者|观察者|实时集群|键入|放置算法|份额|写入时间|撤销|应用规划|容忍 \S+ 次|(?<![\w.%-])znode\b/;
+
+/** Code, link targets and the names of VS Code's own commands, which keep their punctuation. */
+const VERBATIM = /```[^]*?```|`[^`]*`|\]\([^)]*\)|欢迎: /g;
+/** Half-width punctuation that touches Chinese, and a space that Chinese does not have. */
+const MISPUNCTUATED =
+  /.?(?:\p{sc=Han}”?[,;:?!()]|[,;:?!()]“?\p{sc=Han}|\}[,;:] \p{sc=Han}|\p{sc=Han} \p{sc=Han}|[，。；：？！、（）] [^\s|]|[^\s|.-] [，。；：？！、（）]).?/gu;
+const findMispunctuated = (text: string) => text.replace(VERBATIM, 'x').match(MISPUNCTUATED) ?? [];
 
 describe('Simplified Chinese', () => {
   it.each(['package.nls', 'l10n/bundle.l10n'])('follows the glossary in %s.json', (name) => {
     const texts = Object.values(read(`${name}.zh-cn.json`));
     expect(texts.filter((text) => AVOIDED_TERMS.test(text))).toEqual([]);
+  });
+
+  it.each(['package.nls', 'l10n/bundle.l10n'])('has full-width punctuation in %s.json', (name) => {
+    expect(Object.values(read(`${name}.zh-cn.json`)).flatMap(findMispunctuated)).toEqual([]);
+  });
+
+  it('has full-width punctuation in the documents', () => {
+    const manual = readdirSync(join(project, 'media'), { recursive: true, encoding: 'utf8' })
+      .filter((file) => /\.(?:md|svg)$/.test(file))
+      .map((file) => join('media', file));
+    const texts = ['README.zh-cn.md', ...manual].map((file) =>
+      readFileSync(join(project, file), 'utf8'),
+    );
+    expect(texts.flatMap(findMispunctuated)).toEqual([]);
   });
 
   it.each(['package.nls', 'l10n/bundle.l10n'])('translates every string in %s.json', (name) => {

@@ -9,7 +9,8 @@ export const padToWidth = (text: string, width: number): string =>
 /**
  * Allows line breaks before spaces and around Chinese characters, but keeps punctuation attached.
  */
-const BREAKS = /(?= )|(?<=[\u3001-\u9fff，；”])(?![ 、。，；”:?)])|(?<![ “(])(?=[“\u3400-\u9fff])/u;
+const BREAKS =
+  /(?= )|(?<=[\u3001-\u9fff，；：？！）”])(?![ 、。，；：？！）”:?)])|(?<![ “（(])(?=[“（\u3400-\u9fff])/u;
 
 /** Columns that fit in half of a 1,400-pixel window without horizontal scrolling. */
 const WIDTH = 68;

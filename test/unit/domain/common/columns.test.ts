@@ -7,11 +7,11 @@ it('wraps lines between words and indents continuation lines', () => {
 });
 
 it('breaks lines between Chinese characters, which are two columns wide', () => {
-  const text = '输出节点、版本(和大小)，使用 --json 时输出“每行”一个对象。';
+  const text = '输出节点、版本（和大小），用法：使用 --json 时输出“每行”一个对象。';
   for (let width = 8; width < 60; width++) {
     const lines = wrapLine(text, 0, width).split('\n');
     expect(lines.join('').replaceAll(' ', '')).toBe(text.replaceAll(' ', ''));
     expect(Math.max(...lines.map(displayWidth)), `${width}`).toBeLessThanOrEqual(width);
-    expect(lines.filter((line) => /^[、，。”):]|[“(]$/.test(line))).toEqual([]);
+    expect(lines.filter((line) => /^[、，。”）：]|[“（]$/.test(line))).toEqual([]);
   }
 });
