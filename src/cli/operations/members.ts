@@ -98,11 +98,9 @@ function parseRequest(values: Values): MemberRequest | undefined {
       ),
     );
   };
-  const [add, remove, gone] = [
-    split(values.add).map(parse),
-    split(values.remove),
-    split(values.gone),
-  ];
+  const add = split(values.add).map(parse);
+  const remove = split(values.remove);
+  const gone = split(values.gone);
   const [replace, another] = split(values.replace).map(parse);
   if (another || (replace && replace.id === undefined))
     throw new UsageError(l10n.t('--replace takes one ID and its new host, such as 3=zk4'));
@@ -140,24 +138,25 @@ async function change(
   values: Values,
 ): Promise<number> {
   const { sampler, client, ensemble } = context;
-  const acts = values.apply || values.manual;
+  const isApplying = values.apply || values.manual;
   // Testing the right to use reconfig counts as a write.
-  if (acts) await confirmChange({ ...values, client, ensemble });
-  const writer = acts ? new Writer(ensemble.name, client, () => true) : undefined;
+  if (isApplying) await confirmChange({ ...values, client, ensemble });
+  const writer = isApplying ? new Writer(ensemble.name, client, () => true) : undefined;
   const resize = await prepareResize(request, { sampler, writer }).catch((error: unknown) => {
-    if (error instanceof UserError) return error.message;
+    if (error instanceof UserError) return error;
     throw error;
   });
-  if (typeof resize === 'string') {
+  if (resize instanceof UserError) {
     await write(
       values.json
-        ? `${JSON.stringify({ verdict: 'unsafe', explanation: [resize] }, null, 2)}\n`
-        : `${l10n.t('Refused. Nothing was changed.')}\n${singleLine(resize)}\n`,
+        ? `${JSON.stringify({ verdict: 'unsafe', explanation: [resize.message] }, null, 2)}\n`
+        : `${l10n.t('Refused. Nothing was changed.')}\n${singleLine(resize.message)}\n`,
     );
-    if (!acts) endPreview(l10n.t('resolve the problem above, then run this again'));
+    if (!isApplying) endPreview(l10n.t('resolve the problem above, then run this again'));
     return EXIT.failed;
   }
-  const [changes, { notes }] = [describeMemberChange(resize.change), resize];
+  const changes = describeMemberChange(resize.change);
+  const { notes } = resize;
   if (!values.json) await write(`${[...changes, ...notes].join('\n')}\n\n`);
 
   const { removed, replaced } = resize.change;
@@ -175,7 +174,7 @@ async function change(
       leaving.join(', '),
     );
   }
-  // A host that the user has typed needs no confirmation.
+  // `--on` lists the hosts that the command may run for. Hosts that the user typed are allowed too.
   const typed = [request.add ?? [], request.replace ?? []].flat().map(({ host }) => host);
   const on = [values.on ?? [], typed, request.remove ?? []].flat().join();
   return runRolloutCommand(

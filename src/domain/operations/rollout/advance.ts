@@ -11,12 +11,13 @@ import { isServing, type PendingAction } from './liveState';
 //
 //   watching ◀──▶ deciding ──▶ authorizing ──▶ acting ──▶ deciding …
 //
-// Any failure ends a rollout, through `repairing`, which then takes the place of `deciding`. It waits
-// for an election. In a resize, it also restores a lost quorum or stops a new server with other data.
+// Any failure ends a rollout, but it may first go through `repairing`, which then takes the place of
+// `deciding`. That state waits for an election to finish. In a resize, it also restores a lost quorum,
+// or stops a new server whose data differs from the ensemble's.
 
-/** How long a refusal before the first step, or the need for a recovery, must last to be believed. */
+/** One bad sample may be a blip, so we wait this long before refusing to start, or recovering a quorum. */
 const PATIENCE_MS = 2_000;
-/** Some claims take several samples, however slow those are. */
+/** Some health claims need several samples, so on a slow network, waiting alone is not enough. */
 const MIN_SAMPLES = 4;
 /** How long an election may take, or an action may take to have an effect. */
 const SETTLE_MS = 10_000;
@@ -37,14 +38,14 @@ export interface RolloutSample {
   readonly model: EnsembleModel;
   readonly goal: RolloutGoal;
   readonly decision: RolloutDecision;
-  /** Whether every serving server has just committed for us. Only such a sample allows a step. */
+  /** Whether every serving server was just tested with a new session. Only such a sample allows a step. */
   readonly isFresh: boolean;
   /** The latest action, until the servers show that it has happened. */
   readonly pending?: PendingAction | undefined;
   readonly isCommandRunning?: boolean;
   /** Why the latest `authorize` or `act` has failed. */
   readonly error?: string | undefined;
-  /** Set once the lock is lost, to say so. */
+  /** The message to show if the lock has been lost. */
   readonly lockLoss?: string | undefined;
   readonly request?: 'stop' | 'skipWatch' | undefined;
 }
@@ -75,10 +76,10 @@ export interface RolloutPhase {
   readonly taken: readonly RolloutStep[];
   /** The ensemble before the latest step or watch. Any other change to it is a failure. */
   readonly baseline?: RolloutBaseline;
-  /** The number of steps before the latest watch. */
-  readonly watchedAfter?: number;
-  /** Why the rollout will end, and the number of steps before the repairs. */
-  readonly failure?: { readonly reason: string; readonly after: number };
+  /** How many steps had been taken when the latest watch began. */
+  readonly stepsBeforeWatch?: number;
+  /** Why the rollout will end. Any steps after the first `stepsBefore` are repairs. */
+  readonly failure?: { readonly reason: string; readonly stepsBefore: number };
 }
 
 export type RolloutEffect =
@@ -134,17 +135,19 @@ const whileDeciding: Handler<'deciding'> = (phase, activity, sample, now) => {
   const { decision, request } = sample;
   const trouble = findTrouble(phase, sample);
   if (trouble !== undefined) return fail(phase, sample, now, trouble);
-  // A step has ended only once the servers would allow the next one.
+  // A request to stop waits for the last step to finish, which is when the servers would allow another.
   if (request === 'stop' && (taken.length === 0 || isReady(decision))) return [phase, CANCELED];
   if (!isReady(decision)) {
     const isSyncing = 'reasons' in decision && decision.isWaiting && now < activity.deadline;
-    const [since, samples] = [isSyncing ? now : activity.since, activity.samples + 1];
+    const since = isSyncing ? now : activity.since;
+    const samples = activity.samples + 1;
     const patienceMs = taken.length === 0 || isRecovery(decision) ? PATIENCE_MS : SETTLE_MS;
     if (samples < MIN_SAMPLES || now - since <= patienceMs)
       return [{ ...phase, activity: { ...activity, since, samples } }, POLL];
-    // A resize goes on after a recovery only if it began with one, or an agreed outage led to it.
-    const isExpected = rules.isResize && (taken.length === 0 || taken.at(-1)?.consent);
-    if (isRecovery(decision) && isExpected) return authorize(phase, decision.step);
+    // A resize may recover the quorum and continue if it started without one, or if the user consented
+    // to the step that lost it. Any other loss is a failure.
+    const isLossExpected = rules.isResize && (taken.length === 0 || taken.at(-1)?.consent);
+    if (isRecovery(decision) && isLossExpected) return authorize(phase, decision.step);
     const reason =
       'reasons' in decision ? decision.reasons.join(' ') : l10n.t('The ensemble lost its quorum.');
     return fail(phase, sample, now, reason);
@@ -155,26 +158,27 @@ const whileDeciding: Handler<'deciding'> = (phase, activity, sample, now) => {
       ...phase,
       activity: { kind: 'watching', label, until: now + rules.stableMs },
       baseline: toBaseline(sample, undefined),
-      watchedAfter: taken.length,
+      stepsBeforeWatch: taken.length,
     },
     POLL,
   ];
   if (decision.kind !== 'step')
-    return taken.length > (phase.watchedAfter ?? 0)
+    return taken.length > (phase.stepsBeforeWatch ?? 0)
       ? watch()
       : [phase, { kind: 'end', ending: 'done', reasons: [] }];
   const changed = sample.state.filter(
     ({ id }) => wasStarted(phase, id) && hasMember(sample.goal.membership, id),
   );
-  // One of two voters can't serve until the other has restarted too.
+  // Watch the first changed server before touching another, but only once it serves. With two voters,
+  // it can't serve until the other one has restarted too.
   const isWatchDue =
-    phase.watchedAfter === undefined &&
+    phase.stepsBeforeWatch === undefined &&
     countTries(phase, decision.step) === 0 &&
     changed.every(({ status }) => isServing(status));
   return isWatchDue && changed[0] ? watch(changed[0].label) : authorize(phase, decision.step);
 };
 
-/** A question or the lock may have taken any time, so the step must still be the right one. */
+/** Waiting for the user or the lock can take a long time, so this checks that the step is still right. */
 const whileAuthorizing: Handler<'authorizing'> = (phase, { step }, sample, now) => {
   const { taken, failure, rules } = phase;
   const isHeldBack = sample.request === 'stop' || findTrouble(phase, sample) !== undefined;
@@ -194,7 +198,7 @@ const whileAuthorizing: Handler<'authorizing'> = (phase, { step }, sample, now) 
       ...phase,
       activity: { kind: 'acting', step, deadline: now + rules.stepTimeoutMs, safeAt: now },
       taken: [...taken, step],
-      // The report is about the failure, not about its repair.
+      // A repair keeps the old baseline, so that the final report describes the original failure.
       ...(!failure && { baseline: toBaseline(sample, step) }),
     },
     { kind: 'act', step },
@@ -211,11 +215,16 @@ const whileActing: Handler<'acting'> = (phase, activity, sample, now) => {
   if (isManual && step.action !== 'reconfig' && !hasBegun) {
     if (sample.request === 'stop') return [phase, CANCELED];
     const safeAt = step.action === 'start' || isDue(phase, sample, step) ? now : activity.safeAt;
-    // A person may take any time to begin.
+    // A person can take as long as they like to begin, so the deadline keeps moving.
     if (trouble === undefined && now - safeAt <= SETTLE_MS)
       return [{ ...phase, activity: { ...activity, safeAt, deadline: now + stepTimeoutMs } }, POLL];
     const withdrawal = l10n.t('This step is no longer known to be safe. Don’t take it.');
-    return fail(phase, sample, now, [trouble ?? [], withdrawal].flat().join(' '));
+    return fail(
+      phase,
+      sample,
+      now,
+      trouble === undefined ? withdrawal : `${trouble} ${withdrawal}`,
+    );
   }
   if (trouble !== undefined) return fail(phase, sample, now, trouble);
   if (!pending && !sample.isCommandRunning)
@@ -250,7 +259,7 @@ const whileRepairing: Handler<'repairing'> = (phase, { since }, sample, now) => 
       return authorize(phase, decision.step);
     return now - since > SETTLE_MS ? endFailed(phase) : [phase, POLL];
   }
-  const repair = phase.taken.slice(phase.failure?.after).at(-1);
+  const repair = phase.taken.slice(phase.failure?.stepsBefore).at(-1);
   if (repair?.action === 'stop') {
     return endFailed(
       phase,
@@ -266,12 +275,13 @@ const whileRepairing: Handler<'repairing'> = (phase, { since }, sample, now) => 
   return authorize(phase, { action: 'stop', id: stray.id, label: stray.label });
 };
 
+/** Ends the rollout, or switches to `repairing` if there may be something to wait for or repair. */
 function fail(phase: RolloutPhase, sample: RolloutSample, now: number, reason: string): Transition {
   const { failure, taken, rules } = phase;
   const isElecting = !hasLeader(sample.state) && sample.state.some(isServerUp);
   if (failure || !(rules.isResize || isElecting) || taken.length === 0 || sample.isCommandRunning)
     return endFailed(phase, reason);
-  return [resume({ ...phase, failure: { reason, after: taken.length } }, now, 0), POLL];
+  return [resume({ ...phase, failure: { reason, stepsBefore: taken.length } }, now, 0), POLL];
 }
 
 function endFailed(phase: RolloutPhase, ...more: string[]): Transition {
@@ -302,6 +312,7 @@ function findTrouble(
   return lockLoss ?? (baseline && findDisturbance(baseline, state, model, !pending));
 }
 
+/** Whether the latest sample still calls for this step. */
 function isDue(
   { failure }: RolloutPhase,
   { decision, state }: RolloutSample,

@@ -63,6 +63,7 @@ const sortLines = (lines: Iterable<readonly [number, ServerLine]>): ServerLines 
 
 /** Returns every listed server as the others address it, since it may list itself as `0.0.0.0`. */
 export function mergeLists(lists: ServerLists): ServerLines {
+  // Later entries win, so the first list takes precedence, and a server's own line is only a fallback.
   const all = [...lists].toReversed();
   const own = all.flatMap(([owner, list]) => [...list].filter(([id]) => id === owner));
   const others = all.flatMap(([owner, list]) => [...list].filter(([id]) => id !== owner));
@@ -93,12 +94,11 @@ export function resolveChange(
   const known = new Map([...earlier, ...live]);
   const added = new Map<number, ServerLine>();
   for (const server of add) {
-    const id = server.id ?? findHost(server.host, known) ?? Math.max(...known.keys()) + 1;
+    const id = server.id ?? findIdByHost(server.host, known) ?? Math.max(...known.keys()) + 1;
     const line = live.get(id) ?? placeServer(id, server, known, 'participant');
-    if (
-      !haveSameAddress(line, server.line ?? { ...line, host: server.host }) ||
-      (server.line ?? line).role !== line.role
-    ) {
+    // A server that is already a member is accepted, because repeating a request continues it.
+    const requested = server.line ?? { ...line, host: server.host };
+    if (!haveSameAddress(line, requested) || requested.role !== line.role) {
       throw new UserError(
         l10n.t(
           'Server {0} already runs as {1}. Give the new server another ID.',
@@ -112,9 +112,9 @@ export function resolveChange(
   }
   const leaving = [...remove, ...gone.filter((id) => id !== replace?.id).map(String)];
   const removed = new Map(leaving.map((name) => findMember(name, known)));
-  const both = [...added.keys()].find((id) => removed.has(id) && !gone.includes(id));
-  if (both !== undefined)
-    throw new UserError(l10n.t('Server {0} can’t both join and leave.', both));
+  const conflict = [...added.keys()].find((id) => removed.has(id) && !gone.includes(id));
+  if (conflict !== undefined)
+    throw new UserError(l10n.t('Server {0} can’t both join and leave.', conflict));
   const members = new Map([...live, ...added]);
   for (const id of removed.keys()) for (const lines of [members, added]) lines.delete(id);
   if (replace) {
@@ -133,7 +133,8 @@ export const describeSingleServer = (): string =>
     'A rollout can’t turn a single server into an ensemble, or the reverse: empty servers could discard the data. Follow the steps in PLAN.md.',
   );
 
-function findHost(host: string, lines: ServerLines): number | undefined {
+/** Returns the ID of the server on a host, if there is one. */
+function findIdByHost(host: string, lines: ServerLines): number | undefined {
   const [first, second] = [...lines].filter(
     ([, line]) => line.host.toLowerCase() === host.toLowerCase(),
   );
@@ -143,7 +144,7 @@ function findHost(host: string, lines: ServerLines): number | undefined {
 
 function findMember(name: string, lines: ServerLines): [number, ServerLine] {
   const server = /^\d+$/.test(name) ? undefined : parseNewServer(name);
-  const id = server ? (server.id ?? findHost(server.host, lines)) : Number(name);
+  const id = server ? (server.id ?? findIdByHost(server.host, lines)) : Number(name);
   const line = id === undefined ? undefined : lines.get(id);
   if (id !== undefined && line && (server ?? line).host.toLowerCase() === line.host.toLowerCase())
     return [id, line];
@@ -160,10 +161,12 @@ function placeServer(
   others: ServerLines,
   role: ServerLine['role'],
 ): ServerLine {
-  const like = others.get(id) ?? [...others.values()][0];
-  const isBound = !isWildcardAddress(like?.clientHost ?? '::');
-  const canCopy = like && !like.others && (!isBound || like.clientHost === like.host);
-  const line = given ?? (canCopy && { ...like, host, role, ...(isBound && { clientHost: host }) });
+  const template = others.get(id) ?? [...others.values()][0];
+  const bindsOneAddress = !isWildcardAddress(template?.clientHost ?? '::');
+  const canCopy =
+    template && !template.others && (!bindsOneAddress || template.clientHost === template.host);
+  const line =
+    given ?? (canCopy && { ...template, host, role, ...(bindsOneAddress && { clientHost: host }) });
   if (!line)
     throw new UserError(
       l10n.t(
@@ -172,10 +175,10 @@ function placeServer(
       ),
     );
   const isTaken = [...others].some(
-    ([other, its]) =>
-      other !== id &&
-      its.host === host &&
-      (its.quorumPort === line.quorumPort || its.electionPort === line.electionPort),
+    ([otherId, other]) =>
+      otherId !== id &&
+      other.host === host &&
+      (other.quorumPort === line.quorumPort || other.electionPort === line.electionPort),
   );
   if (isTaken)
     throw new UserError(l10n.t('Server {0} would have the address of another server.', id));
@@ -186,7 +189,7 @@ function placeServer(
 export const listNamed = ({ added, removed, replaced }: ResolvedChange): number[] =>
   [...added.keys(), ...removed.keys(), replaced ?? []].flat();
 
-/** Says where the lists differ from these members, apart from the `named` servers. */
+/** Returns a message if any list differs from `members`. The `named` servers are expected to differ. */
 export function findUnexplained(
   lists: ServerLists,
   members: ServerLines,
@@ -194,10 +197,11 @@ export function findUnexplained(
 ): string | undefined {
   const disputed = [...lists].flatMap(([owner, list]) =>
     [...list.keys(), ...members.keys()].filter((id) => {
-      const [its, ours] = [list.get(id), members.get(id)];
+      const listed = list.get(id);
+      const expected = members.get(id);
       return (
         !named.includes(id) &&
-        (its?.role !== ours?.role || (id !== owner && !haveSameAddress(its, ours)))
+        (listed?.role !== expected?.role || (id !== owner && !haveSameAddress(listed, expected)))
       );
     }),
   );
@@ -229,7 +233,7 @@ export const toMembership = (
 export function withOwnAddress(id: number, list: ServerLines, lists: ServerLists): ServerLines {
   const line = list.get(id);
   if (!line) return list;
-  const hosts = [...lists].map(([owner, its]) => its.get(owner)?.host ?? '');
+  const hosts = [...lists].map(([owner, lines]) => lines.get(owner)?.host ?? '');
   const host = (hosts.every(isWildcardAddress) ? hosts[0] : undefined) ?? line.host;
   return new Map(list).set(id, {
     ...(lists.get(id)?.get(id) ?? { ...line, host }),

@@ -40,7 +40,7 @@ export interface MemberListing {
     readonly line: ServerLine;
     readonly status: RolloutServer['status'];
   }[];
-  /** Set if the servers' lists differ, to say so. */
+  /** The message to show if the servers' lists differ. */
   readonly warning: string | undefined;
 }
 
@@ -81,8 +81,8 @@ export async function prepareResize(
   const change = resolveChange(request, live, earlier);
 
   const leaving = observer.servers.filter(({ id }) => id !== undefined && change.removed.has(id));
-  const named = knownServers(sampler.route.connectString, []);
-  if (named.every(({ address }) => leaving.some((one) => one.address === address)))
+  const inConnectString = knownServers(sampler.route.connectString, []);
+  if (inConnectString.every(({ address }) => leaving.some((one) => one.address === address)))
     throw new UserError(
       l10n.t('This connection lists only servers that will be removed. Add one that will remain.'),
     );
@@ -96,7 +96,8 @@ export async function prepareResize(
   // An ID from an earlier attempt may now belong to another host.
   const servers = [...(saved?.servers ?? [])].filter(([id, server]) => {
     const line = change.members.get(id) ?? change.removed.get(id);
-    if (!line || change.removed.has(id) || !listNamed(change).includes(id)) return line;
+    if (!line) return false;
+    if (change.removed.has(id) || !listNamed(change).includes(id)) return true;
     return haveSameAddress(line, ownLineOf(id, server)) || server.target.host === line.host;
   });
   const resize = new Resize({
@@ -107,17 +108,22 @@ export async function prepareResize(
     file,
     saved: { isDynamic, servers: new Map(servers) },
   });
-  await checkNames(resize, sampler);
+  await checkHostsResolve(resize, sampler);
   await resize.introduce(observer);
   const obstacle = resize.findObstacle(observer);
   if (obstacle !== undefined) throw new UserError(obstacle);
   return resize;
 }
 
-/** A mistyped host would look like a server that has yet to start. A tunnel resolves names itself. */
-async function checkNames({ change, clientAddresses, named }: Resize, { route }: EnsembleSampler) {
+/** Checks that the new hosts resolve, because a typo would look like a server that has yet to start. */
+async function checkHostsResolve(
+  { change, clientAddresses, named }: Resize,
+  { route }: EnsembleSampler,
+) {
+  // A tunnel resolves names at its far end.
+  if (route.addressMap) return;
   const ids = [...change.members.keys()];
-  for (const [at, { host }] of route.addressMap ? [] : clientAddresses.entries()) {
+  for (const [at, { host }] of clientAddresses.entries()) {
     if (named.includes(ids[at] ?? NaN) && !(await resolve(host).catch(() => undefined)))
       throw new UserError(l10n.t('The host {0} can’t be found. Check its name.', host));
   }
@@ -155,7 +161,7 @@ const ownLineOf = (id: number, { seen, sent }: SavedServer) => (sent ?? seen)?.g
 function isCurrent({ servers }: SavedLists, lists: ServerLists): boolean {
   const keyOf = (lines: ServerLines | undefined) =>
     [...(lines ?? [])].map(([id, { role }]) => [id, role]).join();
-  // Any of the resize's lists will do, since a leader can report the one before its own.
+  // A leader can report an outdated list, so any list from this resize counts as a match.
   const known = [...servers.values()].flatMap(({ seen, sent }) => [keyOf(seen), keyOf(sent)]);
   return [...lists.values()].every((list) => known.includes(keyOf(list)));
 }

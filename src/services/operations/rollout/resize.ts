@@ -74,7 +74,7 @@ export class Resize {
   }
 
   /**
-   * Tells an observer about the servers that no running member may list.
+   * Registers every server with the observer, which can't discover those that no member lists.
    * @throws UserError if a new host already answers, since the rollout would take it over
    */
   async introduce(observer: RolloutObserver): Promise<void> {
@@ -117,14 +117,14 @@ export class Resize {
       : findUnexplained(lists, members, this.named);
   }
 
-  /** Notes the list that a server reports, and returns the lists that it may have. */
+  /** Records a server's reported list. Returns its last known list, and any unconfirmed one that we sent. */
   observe(id: number, observer: RolloutObserver): Pick<RolloutServer, 'list' | 'sentList'> {
     const { servers } = this.parts.saved;
     const { target } = observer.servers.find((one) => one.id === id) ?? {};
     if (!target) return { list: undefined };
     const server = { ...servers.get(id), target };
     servers.set(id, server);
-    // After `reconfig` has removed a server, its last list is all that a rerun can know it by.
+    // Once `reconfig` removes a server, no list has its line. Keep its old list, so that a rerun finds it.
     const reported = observer.lists.get(id);
     if (reported && (reported.has(id) || !this.change.removed.has(id))) server.seen = reported;
     if (server.seen) this.unstarted.delete(id);
@@ -134,7 +134,7 @@ export class Resize {
     return { list, sentList: sentList && !isSameList(list, sentList) ? sentList : undefined };
   }
 
-  /** Saves the list that a step sends, since the server may die with it. Returns the edits to make. */
+  /** Returns a step's config edits. Saves the list first, in case the server goes down before reporting it. */
   async prepareStep(step: RolloutStep): Promise<ServerChange | undefined> {
     if (step.action === 'stop') return undefined;
     const { servers, isDynamic } = this.parts.saved;
@@ -143,16 +143,16 @@ export class Resize {
     );
     // The others call a replacement back at the address that it lists itself with. For a wildcard,
     // they would use their own lists, which lead to the dead host.
-    const models = new Map(step.id === this.change.replaced ? [] : seen);
-    const lines = withOwnAddress(step.id, this.linesOf(step.list), models);
+    const listsToCopy = new Map(step.id === this.change.replaced ? [] : seen);
+    const lines = withOwnAddress(step.id, this.linesOf(step.list), listsToCopy);
     const server = servers.get(step.id);
     if (server) server.sent = lines;
     await this.save();
     const isFirstStart = step.action === 'start' && this.unstarted.has(step.id);
     // With reconfig, ZooKeeper maintains a member's list itself.
-    const isKept =
+    const isListManaged =
       isDynamic && !isFirstStart && seen.some(([id, list]) => id !== step.id && list.has(step.id));
-    return { lines: isKept ? [] : formatLines(lines), isFirstStart };
+    return { lines: isListManaged ? [] : formatLines(lines), isFirstStart };
   }
 
   /** Notes that a server has started with the list that it was sent. */

@@ -52,9 +52,9 @@ class Rollout {
   private readonly accepted = new Set<RolloutRisk>();
   private phase: RolloutPhase;
   private remaining: readonly RolloutStep[] = [];
-  /** The latest step's command. */
-  private command = { isRunning: false, over: new AbortController() };
-  /** The events since the last sample. */
+  /** The latest step's command. Aborting tells it that we are no longer waiting for it. */
+  private command = { isRunning: false, controller: new AbortController() };
+  /** An error or a user's request that the next sample will carry to `advance`. */
   private events: Pick<RolloutSample, 'error' | 'request'> = {};
 
   constructor(
@@ -77,7 +77,7 @@ class Rollout {
       );
       return await this.toOutcome(ending);
     } finally {
-      this.command.over.abort();
+      this.command.controller.abort();
       await this.lock.release();
     }
   }
@@ -96,7 +96,7 @@ class Rollout {
       this.phase = phase;
       if (phase.taken.length > 0) await options.resize?.save();
       if (effect.kind === 'end') return effect;
-      if (phase.activity.kind !== 'acting') this.command.over.abort();
+      if (phase.activity.kind !== 'acting') this.command.controller.abort();
       if (effect.kind === 'act') await this.act(effect.step);
       options.onProgress?.(this.progress);
       isFresh =
@@ -119,6 +119,7 @@ class Rollout {
     };
   }
 
+  /** Passes an error to the next sample. Returns false, which stands for "not authorized". */
   private readonly noteError = (error: unknown): false => {
     this.events = { error: messageOf(error) };
     return false;
@@ -156,9 +157,9 @@ class Rollout {
     this.remaining = [step, ...this.remaining.slice(1)];
     const change = await resize?.prepareStep(step);
     tracker.signal.throwIfAborted();
-    const command = { isRunning: true, over: new AbortController() };
+    const command = { isRunning: true, controller: new AbortController() };
     this.command = command;
-    const { signal } = command.over;
+    const { signal } = command.controller;
     const onStopped = (): void => void (pending.wasDown = true);
     const run = async (): Promise<void> => {
       if (step.action === 'reconfig') await resize?.commit(step, tracker.observer, signal);
@@ -184,7 +185,7 @@ class Rollout {
       watch: undefined,
       evidence: observer.evidence,
       versions: tracker.versions,
-      carriedOut: taken.length - Number(pending !== undefined && !pending.isCarriedOut),
+      carriedOut: pending && !pending.isCarriedOut ? taken.length - 1 : taken.length,
       restarted: [...tracker.restarted],
       rest: [],
     };
@@ -266,7 +267,7 @@ class Rollout {
       secondsLeft: Math.max(0, Math.ceil((activity.until - Date.now()) / 1000)),
       skip: () => void (this.events = { ...this.events, request: 'skipWatch' }),
     };
-    const finished = taken.length - Number(current !== undefined);
+    const finished = current ? taken.length - 1 : taken.length;
     return { ...tracker.toProgress(remaining, taken, current), finished, ...(watch && { watch }) };
   }
 }

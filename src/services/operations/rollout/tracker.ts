@@ -50,7 +50,7 @@ export class RolloutTracker {
   /** The list that each server was last seen or started with. */
   private readonly lists = new Map<number, RolloutMembership>();
   private readonly firstVersions = new Map<number, string>();
-  /** The servers that the user has named. None means all, in a restart. */
+  /** The servers that the user has named. If a restart names none, it covers all of them. */
   private named: readonly number[] = [];
 
   constructor(
@@ -74,10 +74,10 @@ export class RolloutTracker {
     this.named = resize?.named ?? only.map((name) => this.findServer(name));
     await this.look();
     // A resize needs every voter, so it starts those that are down.
-    const spared = this.goal.membership.filter(
+    const skippable = this.goal.membership.filter(
       ({ id, isVoter }) => !this.named.includes(id) && !(resize && isVoter),
     );
-    this.goal = { ...this.goal, skipped: listSkipped(this.state, observer.model, spared) };
+    this.goal = { ...this.goal, skipped: listSkipped(this.state, observer.model, skippable) };
   }
 
   /** Samples the servers: at once and with new sessions if `isFresh`, or else after a pause. */
@@ -183,6 +183,7 @@ export class RolloutTracker {
     });
   }
 
+  /** Returns a server's state. Also completes the pending step, if this server shows that it happened. */
   private async read(id: number): Promise<RolloutServer> {
     const { observer, goal, named } = this;
     const { resize } = this.options;
@@ -194,6 +195,7 @@ export class RolloutTracker {
       isSilent &&
       (goal.gone?.includes(id) === true ||
         (await this.driver?.isDown?.(id, this.signal, observer.hostOf(id))) === true);
+    // A silent server also counts as down if we stopped it, although nothing confirms that it exited.
     const isDown = isKnownDown || this.stopped.has(id);
     const status = readStatus(samples, id, isDown);
     const { pending } = this;
@@ -209,8 +211,9 @@ export class RolloutTracker {
     const saved = resize?.observe(id, observer);
     const seen = saved && lines ? saved.list : readMembership(model, id);
     if (seen) this.lists.set(id, seen);
-    // A leader with `leaderServes=no` can't show which address it has for a replaced server.
-    const isWanted = resize
+    // A leader with `leaderServes=no` can't show which address it has for a replaced server, so a
+    // resize restarts it to be sure.
+    const needsRestart = resize
       ? goal.replaced !== undefined && status === 'leading' && server?.kind === 'notServing'
       : hasMember(goal.membership, id) && (named.length === 0 || named.includes(id));
     return {
@@ -221,7 +224,7 @@ export class RolloutTracker {
       ...(isSilent && !isKnownDown && server.failure === 'timeout' && { mayBeHung: true }),
       list: this.lists.get(id) ?? saved?.list,
       sentList: saved?.sentList,
-      isStale: isWanted && !this.restarted.has(id),
+      isStale: needsRestart && !this.restarted.has(id),
     };
   }
 
