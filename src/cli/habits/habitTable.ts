@@ -2,9 +2,9 @@ import * as l10n from '@vscode/l10n';
 
 /*
  * What people type out of habit from zkCli.sh, the four-letter words, the shell, kubectl and
- * etcdctl. A habit runs only if it means the same here, and never does more harm than it does
- * there, so none of them gives a consent. zkw's own commands and options take precedence.
- * A key lists its spellings, separated by spaces.
+ * etcdctl. zkw runs a habit only if it has an equivalent that is no more destructive than the
+ * original, so no habit maps to a consent flag. The other habits get advice instead. zkw's own
+ * commands and options take precedence. Each key is a list of spellings, separated by spaces.
  */
 
 /** Sentences that say what to do instead. */
@@ -16,11 +16,11 @@ interface HabitAdvice {
 export interface CommandSynonym {
   /** The command, and any options. */
   readonly runs: string;
-  /** The only arguments that it takes, if others would change what the command does. */
+  /** The exact arguments that it needs. For example, one more would make `getAcl` set the ACL. */
   readonly takes?: readonly string[];
   /** The znode that it always reads. */
   readonly path?: string;
-  /** The option that takes its first argument. */
+  /** The option that its first argument becomes, as grep's pattern becomes `--regex`. */
   readonly firstAs?: string;
 }
 
@@ -142,12 +142,12 @@ export const ADDRESS = /^(?![-/]).+:\d|^localhost$/;
 
 const ANY = /^/;
 const NUMBER = /^\d+$/;
-const ALREADY = { means: '' };
+const NO_OP = { means: '' };
 
-/** Options by command. The first that fits wins, and `*` fits each command that has the option. */
+/** Options by command. The first match wins. `*` is any command, but a synonym needs its target option. */
 const OPTION_HABITS: Readonly<Record<string, Readonly<Record<string, OptionHabit>>>> = {
   ls: {
-    '-a -A -1 -h --all --keys-only': ALREADY,
+    '-a -A -1 -h --all --keys-only': NO_OP,
     '--long': { means: '--details' },
     '-o --output': { means: '--details', value: /^wide$/ },
     '-s -d': STAT,
@@ -156,7 +156,7 @@ const OPTION_HABITS: Readonly<Record<string, Readonly<Record<string, OptionHabit
   },
   get: {
     '-s --stat': { means: '--json' },
-    '--raw --print-value-only': ALREADY,
+    '--raw --print-value-only': NO_OP,
     '-b --base64': use('zkw get C <path> | base64'),
     '-x --hex': use('zkw get C <path> | xxd'),
     '-r -R --recursive --prefix --keys-only': use('zkw export C <path>', 'zkw ls -R C <path>'),
@@ -180,15 +180,15 @@ const OPTION_HABITS: Readonly<Record<string, Readonly<Record<string, OptionHabit
     '--prefix --all': use('zkw rm -r C <path>'),
   },
   'cp mv': { '-n --no-clobber': use('--keep-existing'), '-f': use('--overwrite') },
-  'cp mv watch find sizes export diff import': { '-r -R --recursive': ALREADY },
+  'cp mv watch find sizes export diff import': { '-r -R --recursive': NO_OP },
   watch: {
     '-m': { means: '', value: /^PERSISTENT_RECURSIVE$/ },
-    '-f --follow --prefix': ALREADY,
+    '-f --follow --prefix': NO_OP,
     '--wait': { means: '--ignore-missing' },
   },
   find: {
     '-iname': { means: '--ignore-case --name={}', value: ANY },
-    '-print -n -E': ALREADY,
+    '-print -n -E': NO_OP,
     '-l': use('zkw find C <path> --text <text> | cut -f1 | uniq'),
     // In find(1), -regex matches paths, while --regex searches values.
     '-regex -path': use('--name <glob>'),
@@ -198,11 +198,11 @@ const OPTION_HABITS: Readonly<Record<string, Readonly<Record<string, OptionHabit
   },
   sizes: {
     '-s --summarize': { means: '--depth=0' },
-    '-h -b': ALREADY,
+    '-h -b': NO_OP,
     '-d': { means: '--depth={}', value: NUMBER },
     '-n --top': { means: '--limit={}', value: NUMBER },
   },
-  diff: { '-u': ALREADY },
+  diff: { '-u': NO_OP },
   import: { '-f --file': use('zkw import <file> C <path>') },
   sandbox: { '-p': { means: '--port={}', value: NUMBER } },
   'set rm acl': { '-v --version': { means: '--if-version={}', value: NUMBER } },
@@ -216,7 +216,7 @@ const OPTION_HABITS: Readonly<Record<string, Readonly<Record<string, OptionHabit
     '-timeout': { means: '--timeout={}ms', value: NUMBER },
     '--port': use('<host>:<port>'),
     '--cacert': { means: '--ca={}', value: ANY },
-    '-waitforconnection --no-color': ALREADY,
+    '-waitforconnection --no-color': NO_OP,
     '-u --user --username --password --auth --digest': CREDENTIALS,
     '-client-configuration --pfx --keystore --truststore --ssl': use('zkw help connecting'),
     '-y --yes': {

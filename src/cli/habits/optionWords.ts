@@ -30,13 +30,16 @@ export function sortOptionWords(
   const sorted: SortedWords = { options: [], operands: [], servers: [] };
   const queue = [...words];
   const connects = spec.arguments.some(({ complete }) => [complete].flat().includes('connection'));
+  /** Records a flag if it is known, and takes its value from the queue unless one is attached. */
   const accept = (flag: string, attached?: string): Reading | undefined => {
     const reading =
-      readOwn(spec, flag, attached, queue[0]) ?? readHabit(name, spec, flag, attached ?? queue[0]);
+      readOwnOption(spec, flag, attached, queue[0]) ??
+      readHabit(name, spec, flag, attached ?? queue[0]);
     if (reading?.takesValue && attached === undefined) queue.shift();
     sorted.options.push(...(reading?.options ?? []));
     return reading;
   };
+  /** Reads combined short options, as in `-lah` or `-ojson`. */
   const acceptLetters = (letters: string): boolean => {
     const others = letters.slice(1);
     const reading = accept(`-${letters.charAt(0)}`, others || undefined);
@@ -53,7 +56,7 @@ export function sortOptionWords(
   };
   for (let word = queue.shift(); word !== undefined; word = queue.shift()) {
     if (word === '--') sorted.operands.push(...queue.splice(0));
-    else if (!/^-./s.test(word) || isNumber(spec, word)) sorted.operands.push(word);
+    else if (!/^-./s.test(word) || isNumericValue(spec, word)) sorted.operands.push(word);
     else if (isHelp(name, word, words)) return { ...sorted, options: ['--help'] };
     else if (connects && SERVER_HABIT.test(word))
       sorted.servers.push(requireValue(word, word.split(/=(.*)/s)[1] ?? queue.shift()));
@@ -65,10 +68,11 @@ export function sortOptionWords(
 const takesText = (spec: CommandSpec): boolean =>
   spec.arguments.some(({ name }) => name === 'value' || name === 'key');
 
-const isNumber = (spec: CommandSpec, word: string): boolean =>
+/** In `zkw set host /a -1`, the last word is the value, not an option. */
+const isNumericValue = (spec: CommandSpec, word: string): boolean =>
   takesText(spec) && Number.isFinite(Number(word));
 
-/** In `du -h host /`, the letter does not ask for help. */
+/** `-h` asks for help, unless it is a habit and more words follow, as in `du -h host /`. */
 const isHelp = (name: string, word: string, words: readonly string[]): boolean =>
   /^--?help$/.test(word) ||
   (word === '-h' && (words.at(-1) === word || listOptionHabits(name, word).length === 0));
@@ -78,14 +82,14 @@ function requireValue(term: string, value: string | undefined): string {
   return value;
 }
 
-function readOwn(
+function readOwnOption(
   spec: CommandSpec,
   flag: string,
   attached?: string,
   next?: string,
 ): Reading | undefined {
   const found = Object.entries(spec.options).find(
-    ([key, { short }]) => flag === `--${key}` || flag === `-${short ?? ''}`,
+    ([key, { short }]) => flag === `--${key}` || (short !== undefined && flag === `-${short}`),
   );
   if (!found) return undefined;
   const [key, option] = found;

@@ -83,6 +83,7 @@ it.each([
   ['rmdir h /a', 'zkw rm'],
   ['rm -ri h /a', '--dry-run'],
   ['rm h /a --force=false', 'takes no value'],
+  ['rm h /a -=3', 'Unknown option'],
   ['-r rm h /a', 'Name a command first'],
   ['deleteall h/a', 'Missing <path>'],
   ['find h /a/ --name x', 'not a valid znode path'],
