@@ -18,7 +18,7 @@ export interface FeedOptions extends ValueRules {
   readonly perSecond: RateLimit;
   /** How many znodes of a watched subtree are read up front. Events cover the others too. */
   readonly maxZnodes?: number;
-  /** Called for each znode of the subtree whose stat no event has carried. */
+  /** Called when a scan of the subtree finds a znode whose stat has not been reported in an event. */
   readonly onPresent?: (path: ZPath, stat: ZnodeStat) => void;
 }
 
@@ -47,9 +47,11 @@ export class ChangeFeed extends DisposableOwner {
   private readonly events = this.store.add(new Emitter<FeedEvent>());
   private readonly known: KnownZnodes;
   private readonly limiter: RateLimiter;
-  /** Reads wait here, so that those that become outdated cost none of the rate. */
+  /** Reads queue here first, so that outdated ones are dropped before they count against the rate limit. */
   private readonly queue = new Limiter(SCAN_BATCH);
   private readonly maxZnodes: number;
+  /** How many znodes are remembered. A longer child list wouldn't fit, so it is not read. */
+  private readonly capacity: number;
   private subtree: Subtree | undefined;
   private gap: FeedGapReason | undefined;
   private gapCount = 0;
@@ -69,7 +71,8 @@ export class ChangeFeed extends DisposableOwner {
     store.add(toDisposable(() => abort.abort()));
     this.limiter = new RateLimiter({ perSecond: options.perSecond, signal: abort.signal });
     this.maxZnodes = options.maxZnodes ?? MAX_ZNODES;
-    this.known = new KnownZnodes(5 * this.maxZnodes, (change) => {
+    this.capacity = 5 * this.maxZnodes;
+    this.known = new KnownZnodes(this.capacity, (change) => {
       const { type, path, after, handover } = change;
       if (type === 'childrenChanged') {
         // Inside the subtree, each child has its own event.
@@ -77,8 +80,7 @@ export class ChangeFeed extends DisposableOwner {
         return;
       }
       // Outside the subtree, nothing reports the children of a new znode.
-      if (type === 'created' && !this.covers(path))
-        this.known.forget(path, { stat: true, names: false });
+      if (type === 'created' && !this.covers(path)) this.known.forget(path, { keepStat: true });
       for (const sighting of [after, handover?.to]) if (sighting) this.read(sighting);
       this.events.fire({ ...change, ...this.stamp(path) });
     });
@@ -131,7 +133,7 @@ export class ChangeFeed extends DisposableOwner {
   private release(path: ZPath): void {
     if (this.covers(path)) return;
     const [stat, names] = [this.model.peekStat(path), this.model.peekChildren(path)];
-    this.known.forget(path, { stat: stat !== undefined, names: names !== undefined });
+    this.known.forget(path, { keepStat: stat !== undefined, keepNames: names !== undefined });
   }
 
   private stamp(path: ZPath) {
@@ -143,7 +145,8 @@ export class ChangeFeed extends DisposableOwner {
   }
 
   private findGap(): FeedGapReason | undefined {
-    const [{ kind }, { live }] = [this.client.state, this.model];
+    const { kind } = this.client.state;
+    const { live } = this.model;
     if (kind === 'connecting') return this.gap;
     if (kind !== 'connected') return kind === 'expired' ? kind : 'disconnected';
     if (live.pausedSince !== undefined) return 'paused';
@@ -169,7 +172,8 @@ export class ChangeFeed extends DisposableOwner {
   }
 
   private async catchUp(subtree: Subtree): Promise<void> {
-    const [{ root }, { gapCount }] = [subtree, this];
+    const { root } = subtree;
+    const { gapCount } = this;
     const isValid = (): boolean => this.subtree === subtree && this.gapCount === gapCount;
     if (!subtree.isPolled) {
       await this.model.live.watchSubtree(root).catch((error: unknown) => {
@@ -188,7 +192,7 @@ export class ChangeFeed extends DisposableOwner {
     subtree.isCurrent = subtree.wasRead = true;
     if (subtree.isPolled) this.markGap(root, 'polling');
     else this.events.fire({ type: 'watching', ...this.stamp(root) });
-    // These gaps last, so they must follow the mark that ends the others.
+    // A `watching` mark closes all earlier gaps, so the znodes that are still unreadable come after it.
     for (const path of subtree.denied) this.markGap(path, 'unreadable');
   }
 
@@ -199,21 +203,22 @@ export class ChangeFeed extends DisposableOwner {
     try {
       const stat = await limiter.run(() => client.exists(path), 'read');
       if (this.subtree !== subtree) return [];
-      const sighting = known.get(path);
-      const lacksStat = sighting !== undefined && !sighting.stat && !sighting.reading;
+      const previous = known.get(path);
+      const lacksStat = previous !== undefined && !previous.stat && !previous.reading;
       const current = known.compareStat(path, stat, sentAt);
       if (path === subtree.root) {
-        if (current && !sighting && subtree.exists === false) {
-          known.forget(path, { stat: false, names: false });
+        // The root's parent is not scanned, so no child list shows that the root has appeared.
+        if (current && !previous && subtree.exists === false) {
+          known.forget(path);
           known.apply('created', path, true);
         }
         subtree.exists = stat !== undefined;
       }
       if (!stat) return [];
-      if (current && (!subtree.wasRead || !sighting || lacksStat))
+      if (current && (!subtree.wasRead || !previous || lacksStat))
         this.options.onPresent?.(path, stat);
       if (current && this.wantsValue(current)) this.read(current);
-      if (stat.numChildren > 5 * this.maxZnodes) return [];
+      if (stat.numChildren > this.capacity) return [];
       // Listing even a leaf shows whether it is readable, and so whether its events will arrive.
       const listedAt = performance.now();
       const { names } = await limiter.run(() => client.getChildren(path), 'list');
@@ -243,7 +248,8 @@ export class ChangeFeed extends DisposableOwner {
   /** Fills in a version's stat and value, unless it is replaced first. */
   private read(sighting: Sighting): void {
     if (sighting.reading || this.pendingReads >= this.maxZnodes) return;
-    const [{ client, limiter }, { path }] = [this, sighting];
+    const { client, limiter } = this;
+    const { path } = sighting;
     const isCurrent = (): boolean => this.known.get(path) === sighting;
     const fill = async (): Promise<void> => {
       if (!isCurrent()) return;

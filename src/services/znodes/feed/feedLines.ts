@@ -25,7 +25,7 @@ const GROUP_MS = 1_000;
 
 const subjectOf = ({ path, before, after }: FeedChange): Sighting => after ?? before ?? { path };
 
-/** Groups events into lines. Both are oldest first, and only handovers may interrupt a group. */
+/** Groups events into lines, both oldest first. A handover gets its own line, but doesn't end a group. */
 export function groupFeedEvents(events: readonly FeedEvent[]): FeedLine[] {
   const lines: FeedLine[] = [];
   let group: [FeedChange, ...FeedChange[]] | undefined;

@@ -49,10 +49,10 @@ export class KnownZnodes {
   }
 
   /** Drops what is no longer watched, so that a later read isn't mistaken for a change. */
-  forget(path: ZPath, kept: { readonly stat: boolean; readonly names: boolean }): void {
+  forget(path: ZPath, { keepStat = false, keepNames = false } = {}): void {
     const node = this.nodes.get(path);
-    if (!node || kept.names) return;
-    if (kept.stat) node.names = undefined;
+    if (!node || keepNames) return;
+    if (keepStat) node.names = undefined;
     else this.nodes.delete(path);
   }
 
@@ -167,6 +167,9 @@ const lastRead = ({ current, earlier }: Known): Sighting =>
 
 function trim(map: Map<ZPath, unknown>, size: number): void {
   if (map.size <= size) return;
-  // Deleting in batches keeps the iteration from skipping over many holes each time.
-  for (const key of map.keys()) if (map.delete(key) && map.size < 0.9 * size) break;
+  // A new iterator has to skip the slots of deleted entries, so deleting one at a time would be slow.
+  for (const key of map.keys()) {
+    map.delete(key);
+    if (map.size < 0.9 * size) break;
+  }
 }
