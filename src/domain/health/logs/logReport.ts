@@ -47,47 +47,47 @@ export function reportLogs(scanned: readonly ScannedLog[], live?: LiveReport): R
     message,
     sightings: logs.flatMap((log) => withLog(log.known.get(message), log)),
   })).filter(({ sightings }) => sightings.length > 0);
-  const recent = narrow(all, (sighting, message) => isCurrent(sighting, message, live));
-  const current = narrow(recent, ({ log }, message) => !isEffect(log, message, recent)).map((one) =>
-    blameMyid(one, logs),
-  );
-  const down = logs.filter((log) => !works(log, live));
+  const recent = filterSightings(all, (sighting, message) => isCurrent(sighting, message, live));
+  const current = filterSightings(
+    recent,
+    ({ log }, message) => !isConsequence(log, message, recent),
+  ).map((one) => blameMyid(one, logs));
+  const down = logs.filter((log) => !isWorking(log, live));
 
-  // A note that only asks for the logs is answered by them.
-  const measured = (live?.report.findings ?? []).filter(
+  // Now that we have the logs, drop the notes that only ask for them.
+  const liveFindings = (live?.report.findings ?? []).filter(
     ({ severity, remedy }) => logs.length === 0 || severity !== 'info' || !remedy[0]?.asksForLog,
   );
-  const reasons = measured.map((finding) => findReason(finding, current));
-  const explained = measured.map((finding, index) =>
+  const reasons = liveFindings.map((finding) => findReason(finding, current));
+  const explained = liveFindings.map((finding, index) =>
     logs.length > 0 ? explain(finding, reasons[index], down) : finding,
   );
-  const hasOutage = measured.some(isOutage);
-  // If no claim reports that a server is down, its log does.
-  const root =
+  const hasOutage = liveFindings.some(isOutage);
+  // If a server is down and no live finding says so, the likeliest cause in the logs is always reported.
+  const rootCause =
     hasOutage || down.length === 0
       ? undefined
       : (current.find(({ message }) => isSerious(message)) ?? current.find(isSymptom));
-  const own = narrow(
-    current.filter(
-      (one) =>
-        !reasons.includes(one) && !measured.some((finding) => isSameFault(finding, one.message)),
-    ),
-    ({ log }, message) => {
-      if (message === root?.message || !endsOnRecovery(message)) return true;
-      if (log.markers.server) return message.kind === 'fatal' && down.includes(log);
-      return !(hasOutage && message.kind === 'symptom');
-    },
+  const unreported = current.filter(
+    (one) =>
+      !reasons.includes(one) && !liveFindings.some((finding) => isSameFault(finding, one.message)),
   );
+  const worthReporting = filterSightings(unreported, ({ log }, message) => {
+    if (message === rootCause?.message || !endsOnRecovery(message)) return true;
+    if (log.markers.server) return message.kind === 'fatal' && down.includes(log);
+    return !(hasOutage && message.kind === 'symptom');
+  });
   const findings = [
-    ...own.map((one) => describeCase(one, down)),
+    ...worthReporting.map((one) => describeCase(one, down)),
     ...logs.flatMap((log) => describeCrashLoop(log, live, reasons)),
   ];
+  // With nothing else to report, fall back to unrecognized errors, and then to how each log ends.
   if (!hasOutage && findings.length === 0) findings.push(...describeLastError(logs, down, live));
-  const notChecked = scanned.flatMap(describeProblem);
   if (!hasOutage && findings.length === 0)
     findings.push(
       ...logs.filter((log) => !live || isExcerpt(log)).map((log) => describeEnd(log, logs.length)),
     );
+  const notChecked = scanned.flatMap(listGaps);
   if (live) {
     const passed =
       logs.length > 0 && isConfirmed(live) ? [{ system: SYSTEM, rule: 'messages' }] : [];
@@ -103,7 +103,7 @@ export function reportLogs(scanned: readonly ScannedLog[], live?: LiveReport): R
 const withLog = (group: EntryGroup | undefined, log: ProgramLog): Sighting[] =>
   group ? [{ ...group, log }] : [];
 
-const narrow = (
+const filterSightings = (
   cases: readonly Case[],
   keep: (sighting: Sighting, message: LogMessage) => boolean,
 ): Case[] =>
@@ -112,8 +112,8 @@ const narrow = (
     return kept.length > 0 ? [{ message, sightings: kept }] : [];
   });
 
-const isOutage = ({ isOutage: is = false, severity }: Finding): boolean =>
-  is && severity !== 'info';
+const isOutage = (finding: Finding): boolean =>
+  finding.isOutage === true && finding.severity !== 'info';
 
 const isSerious = ({ kind }: LogMessage): boolean => kind === 'fatal' || kind === 'error';
 
@@ -128,7 +128,7 @@ const lastSignOfLife = ({ markers: { ready = 0, working = 0 } }: ProgramLog): nu
   Math.max(ready, working);
 
 /** Whether the claims confirm that the servers work, or else the log ends that way. */
-function works(log: ProgramLog, live: LiveReport | undefined): boolean {
+function isWorking(log: ProgramLog, live: LiveReport | undefined): boolean {
   const statuses = (live?.report.claims ?? [])
     .filter(({ id }) => id === 'serving' || id === 'all-present')
     .map(({ status }) => status);
@@ -148,32 +148,37 @@ function isRecent(at: number | undefined, now: number, withinMs = EVENT_MS): boo
 /** Whether a message describes the present, rather than routine or history. */
 function isCurrent(sighting: Sighting, message: LogMessage, live: LiveReport | undefined): boolean {
   const { log } = sighting;
-  const isUp = works(log, live);
+  const isUp = isWorking(log, live);
   const last = message.threshold && isUp ? sighting.burst : { ...sighting, at: sighting.lastAt };
   if (!last || last.line < lastStart(log) || message.kind === 'noise') return false;
-  const isOver = last.line < (log.markers.ready ?? 0);
-  if (isOver && endsOnRecovery(message)) return false;
-  if (message.isDamage && log.markers.server && !isOver) return true;
+  const hasRecovered = last.line < (log.markers.ready ?? 0);
+  if (hasRecovered && endsOnRecovery(message)) return false;
+  if (message.isDamage && log.markers.server && !hasRecovered) return true;
   // A working server doesn't log that its peer is back. It only stops complaining.
   const isAboutPeer = isUp && log.markers.server !== undefined && endsOnRecovery(message);
   if (live && isRecent(last.at, live.now, isAboutPeer ? CLAIM_MS : EVENT_MS)) return true;
   // A server that died long ago is still down for the reason at the end of its log.
-  if (live && (isUp || isOver || (!log.markers.server && isConfirmed(live)))) return false;
-  return (isSerious(message) && !isOver) || (log.endAt ?? 0) - (last.at ?? Infinity) < HOUR_MS;
+  if (live && (isUp || hasRecovered || (!log.markers.server && isConfirmed(live)))) return false;
+  return (
+    (isSerious(message) && !hasRecovered) || (log.endAt ?? 0) - (last.at ?? Infinity) < HOUR_MS
+  );
 }
 
 const isConfirmed = ({ report: { claims = [] } }: LiveReport): boolean =>
   claims.some(({ status }) => status === 'confirmed') &&
   !claims.some(({ status }) => status === 'violated');
 
-/** A run fails for one reason, and a client's symptoms follow from whatever ranks above them. */
-function isEffect(log: ProgramLog, message: LogMessage, cases: readonly Case[]): boolean {
+/**
+ * Whether a message only follows from a higher-ranking one in the same log. That goes for fatal
+ * messages, because a run has one cause of failure, and for a client's symptoms.
+ */
+function isConsequence(log: ProgramLog, message: LogMessage, cases: readonly Case[]): boolean {
   const first = cases.find(({ sightings }) => sightings.some((one) => one.log === log));
   if (first?.message === message || message.isDamage) return false;
   return message.kind === 'fatal' || (message.kind === 'symptom' && !log.markers.server);
 }
 
-/** A server that has another's ID tries to listen on that server's address. */
+/** Blames a bind error on a duplicate ID, which makes a server try to listen on another's address. */
 function blameMyid(one: Case, logs: readonly ProgramLog[]): Case {
   if (one.message.rule !== 'bind-address') return one;
   // Runs that don't overlap may be the same server's.
@@ -239,7 +244,8 @@ function explain(finding: Finding, reason: Case | undefined, down: readonly Prog
       // The title now names the cause, which replaces any guess.
       cause: undefined,
       evidence: `${message.cause} ${finding.evidence}`,
-      // A finding that has measured more than an outage knows its own remedy best.
+      // The log's remedy is added only for an outage, or if the finding asked for the log. Any other
+      // finding already has a specific remedy.
       remedy: mergeSteps(isOutage(finding) || asksForLog ? remedyOf(message) : [], steps),
       quotes,
     };
@@ -338,7 +344,7 @@ const isExcerpt = ({ starts, markers, known }: ProgramLog): boolean =>
 /** Concludes a log that shows no current fault. */
 function describeEnd(log: ProgramLog, logCount: number): Finding {
   const { file, known, markers, endAt } = log;
-  // Whoever pastes a line wants to know what it means, and whoever reads a whole log, what failed.
+  // For a pasted excerpt, explain any known message. In a whole log, mention only serious ones.
   const message = RANKED.find((one) => known.has(one) && (isExcerpt(log) || isSerious(one)));
   const sightings = withLog(message && known.get(message), log);
   if (message && isExcerpt(log)) {
@@ -418,7 +424,7 @@ const toGap = (file: string, reason: string): NotChecked => ({
   ...{ reason, isEssential: true },
 });
 
-function describeProblem({ file, problem }: ScannedLog): NotChecked[] {
+function listGaps({ file, problem }: ScannedLog): NotChecked[] {
   if (problem === undefined) return [];
   const reason = {
     empty: l10n.t('It is empty. After a restart, look in the previous log.'),

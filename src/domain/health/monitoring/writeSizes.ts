@@ -47,7 +47,7 @@ function stepBetween(before: ServerSample | undefined, after: ServerSample): Ste
 const total = (steps: readonly Step[], key: keyof Step): number =>
   sumOf(steps, (step) => step[key]);
 
-/** Lists the servers that answered last, starting with the one that was seen to write most. */
+/** Lists the servers that answered the latest sample, starting with the one that wrote the most. */
 function listWriters(samples: readonly EnsembleSample[]): ServerWrites[] {
   const servers = (samples.at(-1)?.members ?? []).flatMap((member) => {
     const latest = sampleOf(member);
@@ -61,8 +61,8 @@ function listWriters(samples: readonly EnsembleSample[]): ServerWrites[] {
 }
 
 /**
- * Returns the longest record of written bytes. It includes the log that the server replayed when it
- * started, which no count of transactions does, so it only gives a mean per operation.
+ * Returns the write totals of the server that has counted the most operations. They include the log
+ * that it replayed at startup, and its transaction count doesn't, so they only give a mean per operation.
  */
 const findLifetimeWrites = (servers: readonly ServerWrites[]) =>
   servers
@@ -94,8 +94,9 @@ export function measureMeanWrite(samples: readonly EnsembleSample[]): MeanWrite 
 }
 
 /**
- * Estimates the mean bytes of the transactions that a server now keeps in memory. Those from before
- * the samples count as usual ones, so that a short burst of large writes isn't taken for 500.
+ * Estimates the mean size of the transactions in a server's in-memory commit log. Those from before
+ * the samples are assumed to be of the usual size, so that a short burst of large writes doesn't seem
+ * to fill the whole log.
  * @returns undefined if the servers report no written bytes
  */
 export function estimateKeptWriteBytes(samples: readonly EnsembleSample[]): number | undefined {
@@ -105,16 +106,19 @@ export function estimateKeptWriteBytes(samples: readonly EnsembleSample[]): numb
   const steps = servers[0]?.steps ?? [];
   const meanOf = ({ bytes, transactions }: Step): number =>
     transactions > 0 ? bytes / transactions : 0;
-  let [room, seen] = [COMMIT_LOG_COUNT, 0];
+  let olderCount = COMMIT_LOG_COUNT;
+  let sampledBytes = 0;
   for (const step of steps.toReversed()) {
-    const kept = Math.min(room, step.transactions);
-    seen += kept * meanOf(step);
-    room -= kept;
+    const kept = Math.min(olderCount, step.transactions);
+    sampledBytes += kept * meanOf(step);
+    olderCount -= kept;
   }
   const median = steps.map(meanOf).sort((a, b) => a - b)[Math.floor((steps.length - 1) / 2)];
   const steady = total(steps, 'operations') >= MIN_WRITES ? (median ?? 0) : 0;
   const usual = Math.max(steady, lifetime.sum / lifetime.count);
-  return (seen + Math.min(room * usual, Math.max(0, lifetime.sum - seen))) / COMMIT_LOG_COUNT;
+  // The log can't hold more than the server has ever written.
+  const olderBytes = Math.min(olderCount * usual, Math.max(0, lifetime.sum - sampledBytes));
+  return (sampledBytes + olderBytes) / COMMIT_LOG_COUNT;
 }
 
 /** Returns the bytes of the largest operation and transaction that any of the samples reports. */

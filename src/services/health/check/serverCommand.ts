@@ -17,7 +17,7 @@ import { findProgram } from '../../../zk/transport/findProgram';
 import { temporaryPath } from '../../files/privateFile';
 
 const PLACEHOLDER = /\{(host|id|action|servers)\}/g;
-const MAX_OUTPUT_BYTES = 1 << 20;
+const MAX_RETURNED_BYTES = 1 << 20;
 const MAX_PRINTED_BYTES = 64 << 20;
 const SIZE_POLL_MS = 50;
 
@@ -77,9 +77,12 @@ export function fillServerCommand(
 }
 
 /**
- * Runs a command and returns the end of its output. An action outlives both
- * the signal and this process, because a restart that is cut short leaves the server down. That is
- * also why it writes to a file instead of a pipe. Any other command ends with the signal, or after 64 MiB.
+ * Runs a command and returns the end of its output. The command is killed when the signal aborts, or
+ * after it prints 64 MiB.
+ *
+ * `isAction` is for a command that starts or stops a server. It is never killed, and outlives this
+ * process, because a restart that is cut short leaves the server down. That is also why the output
+ * goes to a file instead of a pipe.
  * @throws UserError if it fails
  */
 export async function runServerCommand(
@@ -93,6 +96,7 @@ export async function runServerCommand(
   const overflow = new AbortController();
   const timer = isAction ? undefined : limitSize(file, overflow);
   try {
+    // The open handle still works, and no file is left behind if this process dies.
     await rm(path);
     const child = spawn(await findProgram(program), args, {
       stdio: ['ignore', file.fd, file.fd],
@@ -106,7 +110,7 @@ export async function runServerCommand(
       else killGroup(child);
     })) as [number | null, string | null];
     const { size } = await file.stat();
-    const buffer = Buffer.alloc(Math.min(size, MAX_OUTPUT_BYTES));
+    const buffer = Buffer.alloc(Math.min(size, MAX_RETURNED_BYTES));
     await file.read(buffer, 0, buffer.length, size - buffer.length);
     if (code === 0) return buffer.toString();
     const reason = buffer.toString().replace(/\s+/g, ' ').trim().slice(-300);

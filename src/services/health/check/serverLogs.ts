@@ -41,7 +41,7 @@ export interface ServerLogOptions {
   readonly connectString: string;
   /** The members in the latest sample, if there is one. */
   readonly members?: readonly Pick<Member, 'address' | 'id'>[] | undefined;
-  /** Is given the hosts that only the servers named, and returns those that the user allows. */
+  /** Asks the user about hosts that are not in the connect string. Returns the ones that they allow. */
   readonly confirm: (hosts: readonly string[]) => Promise<readonly string[]>;
   readonly timeoutMs?: number;
 }
@@ -52,7 +52,7 @@ interface LogTarget {
 }
 
 const TIMEOUT_MS = 30_000;
-/** Each takes a process, and a hostile server can list any number of members. */
+/** Each log takes a process, and a hostile server can list any number of members. */
 const MAX_SERVERS = 50;
 
 /** Returns where a connection's logs come from, or undefined if the user has yet to say. */
@@ -72,20 +72,21 @@ export async function prepareServerLogs(
 ): Promise<(signal?: AbortSignal) => Promise<ServerLogs>> {
   const { origin, timeoutMs = TIMEOUT_MS } = options;
   const targets = nameTargets(options);
-  const named = hostsOf(options.connectString).map(({ host }) => host);
-  const isSiblingPod = (host: string): boolean =>
-    typeof origin !== 'string' &&
-    named.some((one) => ensembleOfHost(one) === (ensembleOfHost(host) ?? ''));
+  const userHosts = hostsOf(options.connectString).map(({ host }) => host);
+  const isSiblingPod = (host: string): boolean => {
+    const ensemble = typeof origin === 'string' ? undefined : ensembleOfHost(host);
+    return ensemble !== undefined && userHosts.some((one) => ensembleOfHost(one) === ensemble);
+  };
   const hosts = [...new Set(targets.map(([, { host }]) => host))].filter(isPlainHost);
-  const others = hosts.filter((host) => !named.includes(host) && !isSiblingPod(host));
-  const allowed = others.length > 0 ? await options.confirm(others) : [];
+  const discovered = hosts.filter((host) => !userHosts.includes(host) && !isSiblingPod(host));
+  const allowed = discovered.length > 0 ? await options.confirm(discovered) : [];
   return async (signal) => {
     const timeout = AbortSignal.timeout(timeoutMs);
     const limit = signal ? AbortSignal.any([signal, timeout]) : timeout;
     const results = await Promise.all(
       targets.map(async ([name, target], at): Promise<ServerLogs> => {
         if (at >= MAX_SERVERS) return skip(name, l10n.t('There are too many servers.'));
-        if (others.includes(target.host) && !allowed.includes(target.host))
+        if (discovered.includes(target.host) && !allowed.includes(target.host))
           return skip(
             name,
             l10n.t('Only the servers named this host, and you have not confirmed it.'),
