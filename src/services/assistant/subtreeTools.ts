@@ -19,12 +19,12 @@ const MAX_NAMED_PATHS = 5;
 /** MCP clients commonly give up on a call after a minute. */
 const MAX_WALK_MS = 45_000;
 
-/** Returns the first rows of `zkw find --json`, for the names and the values that the level shows. */
+/** Returns the first rows of `zkw find --json`, limited to what the access level lets the model see. */
 export async function searchZnodes(request: ReadRequest): Promise<object> {
   const { level, session, path, decodeRules: rules } = request;
   const { text = '' } = request.input;
   if (text === '') throw new UserError(l10n.t('Enter the text to search for.'));
-  const hasValues = includesLevel(level, 'values');
+  const maySearchValues = includesLevel(level, 'values');
   const walk = startWalk(request);
   let unsearched = 0;
   const options = {
@@ -32,15 +32,15 @@ export async function searchZnodes(request: ReadRequest): Promise<object> {
     rules,
     max: MAX_TOOL_ROWS + 1,
     onUnsearched: () => unsearched++,
-    ...(!hasValues && { in: 'names' as const }),
+    ...(!maySearchValues && { in: 'names' as const }),
   };
   const matches: MatchedLine[] = [];
   const isCutOff = await withFollowerReader(session, async (client) => {
     let hasMore = false;
-    for await (const found of walk.limit(findZnodes(client, path, { text }, options))) {
+    for await (const found of walk.untilTimeout(findZnodes(client, path, { text }, options))) {
       const visible = await keepVisible(request, found, text);
       for (const row of listMatchedLines(visible, MAX_LINE_LENGTH)) {
-        // The decoded name would show what the path masks.
+        // Line 0 holds the decoded name, which would reveal what is masked in the path.
         const isMasked = row.line === 0 && maskForModel(request, row.path) !== row.path;
         matches.push(isMasked ? { ...row, text: '' } : row);
       }
@@ -51,7 +51,7 @@ export async function searchZnodes(request: ReadRequest): Promise<object> {
   });
   return {
     // This must not depend on what matched, or it would confirm a guess at a hidden value.
-    hidden: hasValues
+    hidden: maySearchValues
       ? describeWithheld(
           request,
           'Values that ACLs protect, if any, are left out.',
@@ -62,7 +62,7 @@ export async function searchZnodes(request: ReadRequest): Promise<object> {
       ? 'There are more matches than are shown. Narrow the path or the text, or ask the user to run zkw find.'
       : walk.describeTimeout('zkw find'),
     warnings: [
-      ...walk.describeClosed(),
+      ...walk.describeDenied(),
       ...(unsearched > 0 ? [describeUnsearched(unsearched)] : []),
     ],
     matches: maskRows(request, matches),
@@ -79,14 +79,7 @@ async function keepVisible(
   const shown = maskForModel(request, baseName(path));
   const wanted = (decodeName(text) ?? text).toLowerCase();
   const showsName = shown === baseName(path) || shown.toLowerCase().includes(wanted);
-  let showsValue = false;
-  try {
-    showsValue =
-      found.inValue.length > 0 &&
-      !(await request.rateLimiter.run(() => findRequiredLevel(request, path), 'read'));
-  } catch (error) {
-    if (!(error instanceof ZkError && error.code === 'NoNode')) throw error;
-  }
+  const showsValue = found.inValue.length > 0 && (await maySeeValue(request, path));
   return {
     ...found,
     inName: showsName ? found.inName : [],
@@ -94,17 +87,33 @@ async function keepVisible(
   };
 }
 
+async function maySeeValue(request: ReadRequest, path: ZPath): Promise<boolean> {
+  try {
+    const missingLevel = await request.rateLimiter.run(
+      () => findRequiredLevel(request, path),
+      'read',
+    );
+    return missingLevel === undefined;
+  } catch (error) {
+    if (ZkError.is(error, 'NoNode')) return false;
+    throw error;
+  }
+}
+
 /** Returns the first rows of `zkw sizes --json`. */
 export async function measureSubtrees(request: ReadRequest): Promise<object> {
   const { session, path, input } = request;
   const walk = startWalk(request);
   const subtrees = await withFollowerReader(session, (client) =>
-    rankSubtrees(walk.limit(readTreeInBatches(client, path, walk.options)), input.depth ?? 1),
+    rankSubtrees(
+      walk.untilTimeout(readTreeInBatches(client, path, walk.options)),
+      input.depth ?? 1,
+    ),
   );
   return {
     cutOff:
       walk.describeTimeout('zkw sizes') ?? describeCutOff(subtrees.length, 'subtrees', 'zkw sizes'),
-    warnings: walk.describeClosed(),
+    warnings: walk.describeDenied(),
     subtrees: maskRows(request, subtrees),
   };
 }
@@ -115,35 +124,36 @@ const maskRows = (request: ReadRequest, rows: readonly { readonly path: string }
 /** Limits a walk's time, and records what the walk missed. */
 function startWalk(request: ReadRequest) {
   const deadline = performance.now() + MAX_WALK_MS;
-  const closed: ZPath[] = [];
-  let isLate = false;
+  const denied: ZPath[] = [];
+  let hasTimedOut = false;
   let read = 0;
   return {
     options: {
       rateLimiter: request.rateLimiter,
-      onClosed: (path: ZPath): void => void closed.push(path),
+      onClosed: (path: ZPath): void => void denied.push(path),
       onProgress(znodes: number): void {
         read += znodes;
-        isLate = performance.now() > deadline;
-        if (isLate) throw new Error('The walk ran out of time.');
+        hasTimedOut = performance.now() > deadline;
+        if (hasTimedOut) throw new Error('The walk ran out of time.');
       },
     },
-    async *limit<T>(items: AsyncIterable<T>): AsyncGenerator<T> {
+    /** Ends quietly when `onProgress` throws, so that the results so far are kept. */
+    async *untilTimeout<T>(items: AsyncIterable<T>): AsyncGenerator<T> {
       try {
         yield* items;
       } catch (error) {
-        if (!isLate) throw error;
+        if (!hasTimedOut) throw error;
       }
     },
     describeTimeout: (command: string): string | undefined =>
-      isLate
+      hasTimedOut
         ? `Time ran out after ${read} znodes, so the rest is unknown. Narrow the path, or ask the user to run ${command}.`
         : undefined,
-    describeClosed(): string[] {
-      const named = closed.slice(0, MAX_NAMED_PATHS).map((path) => maskForModel(request, path));
-      return closed.length > 0
+    describeDenied(): string[] {
+      const named = denied.slice(0, MAX_NAMED_PATHS).map((path) => maskForModel(request, path));
+      return denied.length > 0
         ? [
-            `Subtrees left out because this connection may not list them: ${closed.length}, including ${named.join(', ')}`,
+            `Subtrees left out because this connection may not list them: ${denied.length}, including ${named.join(', ')}`,
           ]
         : [];
     },

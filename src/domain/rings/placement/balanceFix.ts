@@ -31,35 +31,47 @@ export interface BalanceFix extends Setting {
 const MAX_SUGGESTED_POINTS = 500_000;
 /** A smaller drop in the busiest server's ratio isn't worth moving keys for. */
 const MIN_GAIN = 0.04;
-/** Nor is one that removes less than this part of its excess. */
+/** A setting must also remove at least this fraction of the busiest server's excess load. */
 const MIN_RELIEF = 1 / 3;
 /** Once a setting reaches this ratio, costlier ones aren't tried. */
 const EVEN_ENOUGH = 1.05;
 
 /**
  * Returns undefined if no server has too much, or no setting helps. Settings are judged on `traffic`
- * if it can tell them from luck, and otherwise on the hash space. Can take seconds, so don't call it
- * in the extension host.
- * @param hotKeys with any, an even hash space is no cure, so only `traffic` can justify a setting
+ * first, and on the hash space if the sample is too small to tell a gain from noise. Can take seconds,
+ * so don't call it in the extension host.
+ * @param hotKeys evening out the hash space doesn't fix hot keys, so if there are any, only `traffic` counts
  */
 export function findBalanceFix(
-  now: Placement,
+  current: Placement,
   traffic?: KeyTraffic,
   hotKeys: readonly HotKey[] = [],
 ): BalanceFix | undefined {
-  if (now.preset.assignment !== undefined) return undefined;
+  if (current.preset.assignment !== undefined) return undefined;
   if (traffic && traffic.count > 0) {
-    const luck = estimateLuck(now, traffic);
-    const found = search(now, (tried) => loadsOf(tried, traffic), Math.max(MIN_GAIN, luck));
+    const sampleNoise = estimateNoise(current, traffic);
+    const found = search(
+      current,
+      (tried) => loadsOf(tried, traffic),
+      Math.max(MIN_GAIN, sampleNoise),
+    );
     if (found) {
-      return { ...found.fix, moved: movedPart(now, found.placement, traffic), measuredOn: 'keys' };
+      return {
+        ...found.fix,
+        moved: movedPart(current, found.placement, traffic),
+        measuredOn: 'keys',
+      };
     }
-    if (luck <= MIN_GAIN) return undefined;
+    if (sampleNoise <= MIN_GAIN) return undefined;
   }
   if (hotKeys.length > 0) return undefined;
-  const found = search(now, (tried) => tried.shares(), MIN_GAIN);
+  const found = search(current, (tried) => tried.shares(), MIN_GAIN);
   if (!found) return undefined;
-  return { ...found.fix, moved: computeMovement(now, found.placement).moved, measuredOn: 'space' };
+  return {
+    ...found.fix,
+    moved: computeMovement(current, found.placement).moved,
+    measuredOn: 'space',
+  };
 }
 
 /** The setting, its effect and its cost in one sentence. Backticks enclose the program's words. */
@@ -76,22 +88,23 @@ export function describeBalanceFix(fix: BalanceFix): string {
     : l10n.t('{0}: {1} becomes {2}, and {3} of all keys move once.', ...words);
 }
 
-function search(now: Placement, measure: (tried: Placement) => Float64Array, minGain: number) {
-  const fair = fairShares(now);
+/** Tries the settings in order. A later one replaces an earlier one only if it gains another `minGain`. */
+function search(current: Placement, measure: (tried: Placement) => Float64Array, minGain: number) {
+  const fair = fairShares(current);
   const peakOf = (tried: Placement): number => computeBalance(measure(tried), fair).maxOverMean;
-  const before = peakOf(now);
+  const before = peakOf(current);
   if (levelOf(before) !== 'over') return undefined;
-  let goal = before - Math.max(minGain, (before - 1) * MIN_RELIEF);
+  let ratioToBeat = before - Math.max(minGain, (before - 1) * MIN_RELIEF);
   let best;
-  for (const setting of [...listWeightSettings(now), ...listOptionSettings(now)]) {
-    if (goal < 1) break;
-    const placement = tryWhatIf(now, setting.whatIf);
+  for (const setting of [...listWeightSettings(current), ...listOptionSettings(current)]) {
+    if (ratioToBeat < 1) break;
+    const placement = tryWhatIf(current, setting.whatIf);
     if (!placement || isProblems(placement)) continue;
     const after = peakOf(placement);
-    if (after > goal) continue;
+    if (after > ratioToBeat) continue;
     best = { placement, fix: { ...setting, before, after } };
     if (after <= EVEN_ENOUGH) break;
-    goal = after - minGain;
+    ratioToBeat = after - minGain;
   }
   return best;
 }
@@ -100,14 +113,14 @@ const canGrow = ({ ring }: Placement, factor: number): boolean =>
   factor > 1 && factor * (ring?.hi.length ?? Infinity) <= MAX_SUGGESTED_POINTS;
 
 /** Servers that are down are scaled too, so that they return with their share. */
-function listWeightSettings(now: Placement): Setting[] {
-  const { prefix = '', targets = [] } = now.preset.tuning?.weight ?? {};
-  const servers = now.servers.filter(({ weight }) => weight !== 0);
+function listWeightSettings(current: Placement): Setting[] {
+  const { prefix = '', targets = [] } = current.preset.tuning?.weight ?? {};
+  const servers = current.servers.filter(({ weight }) => weight !== 0);
   const heaviest = servers.reduce((max, { weight = 1 }) => Math.max(max, weight), 0);
   const isUniform = servers.every(({ weight = 1 }) => weight === heaviest);
   return targets
     .map((target) => Math.floor(target / heaviest))
-    .filter((factor) => canGrow(now, factor))
+    .filter((factor) => canGrow(current, factor))
     .map((factor) => ({
       line: `${prefix}${heaviest * factor}`,
       scope: isUniform ? 'everyServer' : 'eachWeight',
@@ -119,11 +132,11 @@ function listWeightSettings(now: Placement): Setting[] {
     }));
 }
 
-function listOptionSettings(now: Placement): Setting[] {
-  const { virtualNodes = '', tuning: { separator = '=', hashes = [] } = {} } = now.preset;
-  const size = Number(now.options[virtualNodes]);
+function listOptionSettings(current: Placement): Setting[] {
+  const { virtualNodes = '', tuning: { separator = '=', hashes = [] } = {} } = current.preset;
+  const size = Number(current.options[virtualNodes]);
   const sizes = (size > 0 ? [4, 16, 64, 256] : [])
-    .filter((factor) => canGrow(now, factor))
+    .filter((factor) => canGrow(current, factor))
     .map((factor) => ({
       line: `${virtualNodes}${separator}${size * factor}`,
       options: { [virtualNodes]: size * factor },
@@ -136,10 +149,13 @@ function listOptionSettings(now: Placement): Setting[] {
 }
 
 /** Three standard deviations of the smallest server's ratio, if the keys were placed at random. */
-function estimateLuck(now: Placement, { count, shareAt }: KeyTraffic): number {
+function estimateNoise(current: Placement, { count, shareAt }: KeyTraffic): number {
   let squares = 0;
   for (let i = 0; i < count; i++) squares += shareAt(i) ** 2;
-  const smallest = fairShares(now).reduce((min, fair) => (fair > 0 ? Math.min(min, fair) : min), 1);
+  const smallest = fairShares(current).reduce(
+    (min, fair) => (fair > 0 ? Math.min(min, fair) : min),
+    1,
+  );
   return 3 * Math.sqrt((squares * (1 - smallest)) / smallest);
 }
 
@@ -153,11 +169,11 @@ function loadsOf(placement: Placement, { count, bytesAt, shareAt }: KeyTraffic):
 }
 
 /** A setting keeps the order of the servers, so their indexes can be compared. */
-function movedPart(now: Placement, after: Placement, { count, bytesAt }: KeyTraffic): number {
+function movedPart(current: Placement, after: Placement, { count, bytesAt }: KeyTraffic): number {
   let moved = 0;
   for (let i = 0; i < count; i++) {
     const key = bytesAt(i);
-    if (now.ownerOf(key) !== after.ownerOf(key)) moved++;
+    if (current.ownerOf(key) !== after.ownerOf(key)) moved++;
   }
   return moved / count;
 }

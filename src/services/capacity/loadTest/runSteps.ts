@@ -60,9 +60,9 @@ export async function measureInSteps(
   options: SteppedTest & StepListeners,
 ): Promise<SteppedOutcome | undefined> {
   const servers = await countLoadedServers(client, link);
-  const top = createLoadPath();
-  let maxLogBytes = options.maxLogBytes - estimateLogBytes(top, options, 0);
-  const search = await withLoadZnodes(client, link, top, options, (znodes) =>
+  const root = createLoadPath();
+  let maxLogBytes = options.maxLogBytes - estimateLogBytes(root, options, 0);
+  const search = await withLoadZnodes(client, link, root, options, (znodes) =>
     searchForKnee(options, async (load) => {
       const generator = new LoadGenerator(znodes, { ...options, ...load, maxLogBytes });
       const report = await generator.run();
@@ -86,7 +86,7 @@ export async function searchForKnee(
   const start = performance.now();
   const steps: MeasuredStep[] = [];
   let endedBy: KneeSearch['endedBy'] = 'timeLimit';
-  let isRepeat = false;
+  let hasFailedOnce = false;
   let generatorFailedAt = Infinity;
   for (let multiple = chooseMultiple(mix, steps); multiple; multiple = chooseMultiple(mix, steps)) {
     const load = sizeStep(mix, multiple, usualSeconds);
@@ -98,14 +98,17 @@ export async function searchForKnee(
     if (endedByLog) return { steps, endedBy: 'logLimit' };
     let verdict = judgeStep(load, report, writeGoalMs, steps);
     if (verdict === 'generatorLimit') generatorFailedAt = Math.min(generatorFailedAt, multiple);
-    // A generator that has already failed at this load proves nothing against the servers.
+    // If the generator has already hit its limit at this load, don't blame a failure on the servers.
     if (verdict !== 'keptUp' && multiple >= generatorFailedAt) verdict = 'generatorLimit';
     if (verdict === 'keptUp' && multiple >= generatorFailedAt) generatorFailedAt = Infinity;
     const step = { multiple, verdict, ...report };
     options.onStepEnd?.(step);
     // One pause or a cold JVM is not a knee, so a step has to fail twice.
-    isRepeat = step.verdict !== 'keptUp' && !isRepeat;
-    if (isRepeat) continue;
+    if (verdict !== 'keptUp' && !hasFailedOnce) {
+      hasFailedOnce = true;
+      continue;
+    }
+    hasFailedOnce = false;
     if (step.verdict !== 'keptUp') endedBy = step.verdict;
     steps.push(step);
     steps.sort((a, b) => a.multiple - b.multiple);
@@ -122,9 +125,9 @@ export function toLoadTestResult(
   const { passed, failed } = findKneeSteps(steps);
   const step = passed ?? failed;
   if (!step || step.verdict === 'generatorLimit') return undefined;
-  const served =
+  const servedMultiple =
     (step.reads.served + step.writes.served) / (mix.readsPerSecond + mix.writesPerSecond);
-  const multiple = passed?.multiple ?? significant(Math.min(step.multiple, served));
+  const multiple = passed?.multiple ?? significant(Math.min(step.multiple, servedMultiple));
   if (multiple === 0) return undefined;
   const isLowerBound = passed !== undefined && endedBy !== 'fellBehind' && endedBy !== 'missedGoal';
   return { mix, ...servers, multiple, isLowerBound, points: steps.flatMap(toPoint) };
@@ -134,11 +137,11 @@ export function toLoadTestResult(
 function toPoint(step: MeasuredStep): LoadTestResult['points'] {
   const { multiple, verdict, seconds, generator } = step;
   const { offered, p50Ms, p99Ms } = step.writes;
-  const isSound =
+  const isReliable =
     (verdict === 'keptUp' || verdict === 'missedGoal') &&
     offered * seconds >= MIN_POINT_WRITES &&
     !(generator.isSaturated && isDistortedByGenerator(step));
-  return isSound && p50Ms !== null && p99Ms !== null
+  return isReliable && p50Ms !== null && p99Ms !== null
     ? [{ multiple, medianMs: significant(p50Ms), p99Ms: significant(p99Ms) }]
     : [];
 }

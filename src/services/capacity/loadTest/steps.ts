@@ -27,10 +27,10 @@ export interface MeasuredStep extends LoadReport {
 
 /** A low start warms the servers up, and spares those that are far slower than planned. */
 const MAX_FIRST_RATE = 400;
-/** Above the peak, a step with fewer requests per second would show nothing new. */
-const IDLE_RATE = 100;
+/** Above the planned peak, steps jump to at least this many requests per second. Fewer would show nothing. */
+const MIN_RATE_ABOVE_PEAK = 100;
 /** Steps quadruple up to this many requests per second, and then double. */
-const BRISK_RATE = 2000;
+const DOUBLING_RATE = 2000;
 /** The search ends when a step that failed is within this factor of one that passed. */
 const PRECISION = 1.15;
 const MAX_STEPS_DOWN = 2;
@@ -61,15 +61,15 @@ export function chooseMultiple(
     const high = failed.multiple;
     return high / low > PRECISION ? significant(Math.sqrt(low * high)) : undefined;
   }
-  const next = low * (low * rate < BRISK_RATE ? 4 : 2);
-  return significant(low < 1 ? Math.min(1, next) : Math.max(next, IDLE_RATE / rate), 2);
+  const next = low * (low * rate < DOUBLING_RATE ? 4 : 2);
+  return significant(low < 1 ? Math.min(1, next) : Math.max(next, MIN_RATE_ABOVE_PEAK / rate), 2);
 }
 
 /** A 99th percentile needs this many samples. */
 const WANTED_WRITES = 100;
 /** Rare writes are topped up to this rate to time them. It leaves even a hard disk mostly idle. */
 const PROBE = { perSecond: 10, bytesPerSecond: 1e6 };
-/** The most that may wait on the servers. Even a heap of 256 MiB has room for it. */
+/** Limits on unanswered requests, so that an overload can't exhaust even a 256 MiB server heap. */
 const IN_FLIGHT = { seconds: 0.5, min: 16, max: 5000, bytes: 16e6 };
 
 /**
@@ -88,12 +88,12 @@ export function sizeStep(mix: RequestMix, multiple: number, usualSeconds: number
   const atLeastOne = (rate: number): number => (rate > 0 ? Math.max(1 / seconds, rate) : 0);
   const reads = atLeastOne(multiple * mix.readsPerSecond);
   const meanBytes = (reads * mix.readBytes + writes * mix.writeBytes) / (reads + writes);
-  const room = Math.min(
+  const inFlightLimit = Math.min(
     IN_FLIGHT.max,
     IN_FLIGHT.seconds * (reads + writes),
     IN_FLIGHT.bytes / meanBytes,
   );
-  const maxInFlight = Math.max(IN_FLIGHT.min, Math.floor(room));
+  const maxInFlight = Math.max(IN_FLIGHT.min, Math.floor(inFlightLimit));
   return { reads, writes: atLeastOne(writes), seconds, maxInFlight };
 }
 
@@ -101,8 +101,9 @@ const MIN_SERVED_SHARE = 0.97;
 /** This many requests may be on their way by chance when a step ends. */
 const STRAGGLERS = 5;
 /**
- * Batching alone doubles the latency, because a write waits for the fsync before its own. An
- * overload of 4% adds 100 ms to the median of five seconds.
+ * A median latency above `factor` times the idle latency, plus `ms`, means that a queue is growing.
+ * The factor allows for batching, which doubles the latency because a write waits for the previous
+ * fsync. An overload of 4% adds 100 ms to the median of a five-second step.
  */
 const RUNAWAY = { factor: 3, ms: 100 };
 
@@ -110,9 +111,12 @@ const RUNAWAY = { factor: 3, ms: 100 };
 const latencyOf = (report: LoadReport, figure: 'meanMs' | 'p50Ms'): number =>
   Math.max(...KINDS.map((kind) => report[kind][figure] ?? 0));
 
-/** Whether half of the latency is the generator's, which reads replies as late as it sends. */
-export const isDistortedByGenerator = (report: LoadReport): boolean =>
-  2 * (report.generator.lateMs - SEND_INTERVAL_MS) > latencyOf(report, 'meanMs') / 2;
+/** Whether the generator itself causes more than half of the measured latency. */
+export function isDistortedByGenerator(report: LoadReport): boolean {
+  // A generator that is late to send a request is just as late to read the reply.
+  const generatorMs = 2 * (report.generator.lateMs - SEND_INTERVAL_MS);
+  return generatorMs > latencyOf(report, 'meanMs') / 2;
+}
 
 /**
  * Says whether the servers kept up with a step, and if not, whose fault it was.
@@ -135,11 +139,13 @@ export function judgeStep(
     latencyOf(report, 'p50Ms') > RUNAWAY.factor * idleMs + RUNAWAY.ms;
   const missesGoal = writeGoalMs > 0 && (report.writes.meanMs ?? 0) > writeGoalMs;
   if (!isBehind && !missesGoal) return 'keptUp';
-  // Over a long round trip, the bound on requests in flight holds back servers that have no queue.
+  // With a long round trip, our own limit on requests in flight can cap the rate of idle servers.
+  // Little's law gives the number that would be in flight without any queue.
+  const inFlightWhenIdle = (served / report.seconds) * (idleMs / 1000);
   const isHeldBack =
     load.maxInFlight < Math.floor(IN_FLIGHT.seconds * rate) &&
     earlier.length > 0 &&
-    (served / report.seconds) * (idleMs / 1000) > load.maxInFlight / 2;
+    inFlightWhenIdle > load.maxInFlight / 2;
   if (isHeldBack || report.generator.busy > BUSY_GENERATOR || isDistortedByGenerator(report))
     return 'generatorLimit';
   return isBehind ? 'fellBehind' : 'missedGoal';
