@@ -22,6 +22,8 @@
 export type ConnectFailure = {
   /** `host:port` as written in the connect string. */
   readonly server: string;
+  /** The address that refused the connection, if `addressMap` put it in place of `server`. */
+  readonly mappedTo?: string;
   /** A description for logs and terminal output. */
   readonly message: string;
 } & (

@@ -23,6 +23,12 @@ export function describeFailure(failure: ConnectFailure): FailureText {
         ),
       };
     case 'refused':
+      if (failure.mappedTo !== undefined) {
+        return {
+          reason: l10n.t('Nothing is listening at {0} (for {1}).', failure.mappedTo, server),
+          advice: l10n.t('Check that the tunnel or container in “addressMap” is running.'),
+        };
+      }
       return {
         reason: l10n.t('Nothing is listening at {0}.', server),
         advice: l10n.t('Check the port, and whether ZooKeeper is running there.'),

@@ -3,7 +3,7 @@ import { messageOf } from '../../base/assert';
 import type { ConnectFailure, PlainFailureKind } from '../api/connectFailure';
 import { NoTicket, SetupError, SshLoginStopped, UnknownServer } from '../api/setupError';
 import { UnexpectedTlsError } from '../wire/frames';
-import { TOO_MANY_CONNECTIONS } from './dial';
+import { MappedPortClosed, TOO_MANY_CONNECTIONS } from './dial';
 
 /** The server closed the connection instead of replying to the handshake. */
 export class HandshakeRefused extends Error {
@@ -43,6 +43,8 @@ export function classifyFailure(server: string, error: unknown): ConnectFailure 
   if (error instanceof NoTicket) return { server, message, kind: 'noTicket' };
   if (error instanceof UnknownServer) return { server, message, kind: 'unknownPrincipal' };
   if (error instanceof SshLoginStopped) return { server, message: error.message, kind: 'sshLogin' };
+  if (error instanceof MappedPortClosed)
+    return { server, message, kind: 'refused', mappedTo: error.address };
   if (error instanceof SetupError) {
     return { server, message, kind: 'needsSetup', reason: error.reason, remedy: error.remedy };
   }

@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { connect, isIP, type Socket } from 'node:net';
 import * as l10n from '@vscode/l10n';
-import { codeOf, errorWithCode } from '../../base/assert';
+import { codeOf, errorWithCode, messageOf } from '../../base/assert';
 import { abortable, within } from '../../base/async';
 import { UserError } from '../../base/userError';
 import {
@@ -35,6 +35,19 @@ export interface DialOptions {
 /** None of the host's addresses passed `isAllowed`. */
 export class AddressRefused extends Error {
   override readonly name = 'AddressRefused';
+}
+
+/** The address that `addressMap` gives for a server refused the connection. The server may be up. */
+export class MappedPortClosed extends Error {
+  override readonly name = 'MappedPortClosed';
+  readonly code = 'ECONNREFUSED';
+
+  constructor(
+    readonly address: string,
+    cause: unknown,
+  ) {
+    super(messageOf(cause), { cause });
+  }
 }
 
 /** A message clause explaining why a server might close a connection without replying. */
@@ -77,6 +90,8 @@ export async function dial(server: HostPort, options: DialOptions): Promise<Sock
       return await open({ host: address, port: target.port }, server.host, options);
     } catch (error) {
       failure = error;
+      if (target !== server && codeOf(error) === 'ECONNREFUSED')
+        failure = new MappedPortClosed(formatHost(target), error);
       if (options.signal.aborted) break;
     }
   }

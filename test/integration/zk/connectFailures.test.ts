@@ -3,6 +3,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { sendFourLetterWord } from '../../../src/zk/admin/fourLetterWords';
 import type { ClientOptions } from '../../../src/zk/api/clientOptions';
 import type { ConnectFailure } from '../../../src/zk/api/connectFailure';
+import { describeFailure } from '../../../src/zk/api/failureText';
 import { closeAll, errorOf, newClient } from '../engineSupport';
 
 const servers: Server[] = [];
@@ -50,6 +51,14 @@ describe('connection failure diagnosis', () => {
     expect(await getConnectFailure(server)).toMatchObject({ kind: 'unknownHost', server });
     expect(await getConnectFailure('127.0.0.1:1')).toMatchObject({ kind: 'refused' });
   });
+});
+
+test('names the closed port of a tunnel, and not only the server behind it', async () => {
+  const addressMap = { 'zk1.invalid:2181': '127.0.0.1:1' };
+  const failure = await getConnectFailure('zk1.invalid:2181', { addressMap });
+  expect(failure && describeFailure(failure).reason).toBe(
+    'Nothing is listening at 127.0.0.1:1 (for zk1.invalid:2181).',
+  );
 });
 
 test('suggests an addressMap entry when a four-letter word targets an unresolvable host', async () => {
