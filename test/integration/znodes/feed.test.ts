@@ -133,6 +133,37 @@ it('groups what a session registered, and names holders by value or by session',
   ]);
 });
 
+it('marks what it missed in an outage as noticed, and invents no holder', async () => {
+  const at = (n: number) => path(`/outage/lock-000000000${n}`);
+  for (const n of [0, 1, 2]) await kazoo.create(at(n), `app-${n}`, EPHEMERAL);
+  await kazoo.create('/outage-free/x', '', EPHEMERAL);
+  const { client, proxy, events, isWatching, lines } = await watch('/outage');
+  // The server replays the events of one-shot watches, such as the tree's, after a reconnection.
+  for (const watched of [at(0), path('/outage-free/x')])
+    await client.exists(watched, { watch: true });
+  await lines();
+  proxy.refuse();
+  proxy.cutAll();
+  await until('the gap', () => !isWatching());
+  for (const deleted of [at(1), at(0), '/outage-free/x']) await kazoo.delete(deleted);
+  await proxy.accept();
+  await until('the gap ends', isWatching);
+  expect((await lines()).filter((line) => line.includes('→'))).toEqual(['/outage: app-0 → app-2']);
+  expect(events.filter((event) => !isFeedMark(event))).toMatchObject(
+    ['/outage-free/x', at(1), at(0)].map((gone) => ({ path: gone, isInferred: true })),
+  );
+});
+
+it('names an instance that changes its registration', async () => {
+  const instance = { name: 'cart', id: 'c1', address: '10.0.1.11', port: 80 };
+  const register = (payload: string) =>
+    JSON.stringify({ ...instance, serviceType: 'DYNAMIC', payload });
+  await kazoo.create('/services/cart/c1', register('UP'), EPHEMERAL);
+  const { lines } = await watch('/services');
+  await kazoo.set('/services/cart/c1', register('OUT_OF_SERVICE'));
+  expect((await lines()).slice(1)).toEqual(['10.0.1.11:80 changed: /services/cart']);
+});
+
 it('marks a pause and skipped versions, and hides what the tree hides', async () => {
   for (const name of ['size', 'password'])
     await kazoo.create(`/db/${name}`, '47', { makepath: true });

@@ -86,8 +86,10 @@ export class ChangeFeed extends DisposableOwner {
     });
     store.add(
       client.onDidSeeWatch(({ type, path }) => {
-        if (type !== 'childrenChanged' && this.gap !== 'paused')
-          this.known.apply(type, path, false);
+        if (type === 'childrenChanged' || this.gap === 'paused') return;
+        // While the watches are being restored, the server reports what changed during the outage.
+        if (client.state.kind === 'connected') this.known.apply(type, path, false);
+        else this.known.notice(type, path);
       }),
     );
     store.add(

@@ -26,7 +26,7 @@ export interface FeedChange extends Stamped {
   /** The last version that was read, which may not be the one that was replaced. */
   readonly before?: Sighting | undefined;
   readonly after?: Sighting | undefined;
-  /** Whether it was found by comparing two reads, so that its time and order are approximate. */
+  /** Whether it was found afterward, so that its time and order are approximate. */
   readonly isInferred: boolean;
   /** Set if the change passed on a lock or a leadership. */
   readonly handover?:

@@ -72,12 +72,16 @@ export function describeFeedLine(line: FeedLine, feed: Namer, maxPathLength = In
   if (handover && holders.every((holder) => !holder?.stat || isEphemeral(holder.stat)))
     return `${parent}: ${holders.map((holder) => nameHolder(holder, feed)).join(' → ')}`;
   const [from, to] = [before, after].map((side) => labelValue(side, feed.options));
+  const address = labelInstance(subjectOf(first), feed.options);
   if (type === 'dataChanged') {
-    const text = to === undefined ? l10n.t('{0} changed', path) : `${path}: ${from ?? '…'} → ${to}`;
+    const changed =
+      address === undefined
+        ? l10n.t('{0} changed', path)
+        : l10n.t('{0} changed: {1}', address, parent);
+    const text = to === undefined ? changed : `${path}: ${from ?? '…'} → ${to}`;
     const skipped = before?.stat && after?.stat ? after.stat.version - before.stat.version - 1 : 0;
     return skipped > 0 ? l10n.t('{0} (versions skipped: {1})', text, formatCount(skipped)) : text;
   }
-  const address = labelInstance(subjectOf(first), feed.options);
   if (address !== undefined)
     return type === 'created'
       ? l10n.t('{0} joined: {1}', address, parent)

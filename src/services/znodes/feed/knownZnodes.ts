@@ -66,16 +66,9 @@ export class KnownZnodes {
     if (type === 'created' && this.nodes.has(path)) this.apply('deleted', path, true);
     const node = this.nodes.get(path);
     // After a reconnection, the server reports a deletion once for each kind of watch.
-    if (
-      type === 'deleted' &&
-      !isInferred &&
-      !node &&
-      this.recent.get(path)?.type === type &&
-      this.isUnlisted(path)
-    )
-      return;
-    if (type === 'deleted')
-      for (const name of node?.names ?? []) this.apply(type, childPath(path, name), true);
+    const isRepeated = !node && this.recent.get(path)?.type === type;
+    if (type === 'deleted' && isRepeated && this.isListed(path) === false) return;
+    if (type === 'deleted') this.applyMissed(path, [...(node?.names ?? [])], []);
     this.recent.delete(path);
     trim(this.recent.set(path, { type, time: performance.now() }), MAX_RECENT);
     const before = node && lastRead(node);
@@ -88,12 +81,21 @@ export class KnownZnodes {
     this.report({ type, path, before, after, isInferred, handover });
   }
 
+  /**
+   * Records a change that happened at an unknown time. A contender that left waits for the next
+   * listing, because the next in line may have left before it, without ever holding the lock.
+   */
+  notice(type: Exclude<FeedChange['type'], 'childrenChanged'>, path: ZPath): void {
+    if (type !== 'deleted' || !isContenderName(baseName(path)) || !this.isListed(path))
+      this.apply(type, path, true);
+  }
+
   /** Compares a stat with the known one. Returns the current version, unless the read is outdated. */
   compareStat(path: ZPath, stat: ZnodeStat | undefined, sentAt: number): Sighting | undefined {
     if (this.hasChangedSince(path, sentAt)) return undefined;
     const known = this.get(path)?.stat;
     if (!stat) {
-      if (this.nodes.has(path)) this.apply('deleted', path, true);
+      if (this.nodes.has(path)) this.notice('deleted', path);
       return undefined;
     }
     if (known && known.czxid !== stat.czxid) this.apply('created', path, true);
@@ -121,16 +123,27 @@ export class KnownZnodes {
     }
     const gone = new Set(node.names);
     const added = listed.filter((name) => !gone.delete(name) && isSettled(name));
-    for (const name of sortNames([...gone].filter(isSettled)))
-      this.apply('deleted', childPath(path, name), true);
-    for (const name of sortNames(added)) {
-      if (this.nodes.has(childPath(path, name))) node.names.add(name);
-      else this.apply('created', childPath(path, name), true);
-    }
+    this.applyMissed(path, [...gone].filter(isSettled), added);
   }
 
-  private isUnlisted(path: ZPath): boolean {
-    return this.nodes.get(parentPath(path) ?? path)?.names?.has(baseName(path)) === false;
+  /**
+   * Records changes to a child list whose order is unknown. Contenders leave last, and from the
+   * back of the line, so that a lock passes straight from its last known holder to the current one.
+   */
+  private applyMissed(path: ZPath, gone: readonly string[], added: readonly string[]): void {
+    const remove = (name: string): void => this.apply('deleted', childPath(path, name), true);
+    const sorted = sortNames(gone);
+    for (const name of sorted) if (!isContenderName(name)) remove(name);
+    for (const name of sortNames(added)) {
+      if (this.nodes.has(childPath(path, name))) this.nodes.get(path)?.names?.add(name);
+      else this.apply('created', childPath(path, name), true);
+    }
+    for (const name of sorted.filter(isContenderName).reverse()) remove(name);
+  }
+
+  /** Returns undefined if the parent's children are not known. */
+  private isListed(path: ZPath): boolean | undefined {
+    return this.nodes.get(parentPath(path) ?? path)?.names?.has(baseName(path));
   }
 
   private hasChangedSince(path: ZPath, time: number): boolean {
@@ -147,7 +160,7 @@ export class KnownZnodes {
     const [parent, name] = [parentPath(path), baseName(path)];
     const names = parent && this.nodes.get(parent)?.names;
     if (!parent || !names) return undefined;
-    const isContender = names.size <= MAX_CONTENDERS && parseContender(name) !== undefined;
+    const isContender = names.size <= MAX_CONTENDERS && isContenderName(name);
     const findHolders = () => (isContender ? (recognizeRecipe(parent, names)?.holders ?? []) : []);
     const before = findHolders();
     if (type === 'created') names.add(name);
@@ -161,6 +174,8 @@ export class KnownZnodes {
     return { from, to };
   }
 }
+
+const isContenderName = (name: string): boolean => parseContender(name) !== undefined;
 
 const lastRead = ({ current, earlier }: Known): Sighting =>
   current.stat ? current : (earlier ?? current);

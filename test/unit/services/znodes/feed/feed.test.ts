@@ -39,6 +39,22 @@ test('a read lock that has another holder is not handed over', () => {
   expect(seen.map(({ handover }) => handover !== undefined)).toEqual([false, true]);
 });
 
+test.each([
+  ['a later waiter', [2], [2]],
+  ['a newcomer', [3, 4], [3]],
+  ['nobody', [], [undefined]],
+])('an unseen lock passes straight to %s', (_, listed, holders) => {
+  const { seen, known } = observe();
+  const name = (at: number) => `lock-000000000${at}`;
+  known.compareNames('/l' as ZPath, [0, 1, 2].map(name), Infinity);
+  known.compareStat(`/l/${name(0)}` as ZPath, {} as ZnodeStat, Infinity);
+  known.compareStat(`/l/${name(0)}` as ZPath, undefined, Infinity);
+  known.compareNames('/l' as ZPath, listed.map(name), Infinity);
+  expect(seen.flatMap(({ handover }) => handover ?? []).map(({ to }) => to?.path)).toEqual(
+    holders.map((at) => at && `/l/${name(at)}`),
+  );
+});
+
 test('a folder whose children are not listed reports its new count', () => {
   const { seen, known } = observe();
   for (const numChildren of [2, 2, 1])
