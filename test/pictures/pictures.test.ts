@@ -1,9 +1,12 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { chromium } from 'playwright-core';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { encodeUtf8 } from '../../src/domain/common/textCoding';
+import { decodeUtf8, encodeUtf8 } from '../../src/domain/common/textCoding';
 import { childPath, type ZPath } from '../../src/domain/znodes/path';
 import { curatorInstance, INVENTORY } from '../../src/sandbox/sample/data/curator';
+import { RATE_LIMITS } from '../../src/sandbox/sample/data/configs';
+import { SOLR } from '../../src/sandbox/sample/data/solr';
+import type { ZkClient } from '../../src/zk/api/client';
 import { createNodeClient } from '../../src/zk/engine/nodeClient';
 import { findChromium } from '../tools/vscode/chromium.mjs';
 import { Dialog } from '../ui/support/dialog';
@@ -54,14 +57,29 @@ async function capture({ page }: Workbench, name: string): Promise<void> {
   await writeFile(`media/docs/${name}.webp`, Buffer.from(data, 'base64'));
 }
 
-async function showRing(workbench: Workbench, onButton?: () => Promise<void>): Promise<void> {
+async function connect(connectString: string): Promise<ZkClient> {
+  const client = createNodeClient({ connectString });
+  await client.connect();
+  return client;
+}
+
+async function register(client: ZkClient, host: string): Promise<void> {
+  const data = encodeUtf8(curatorInstance(host));
+  await client.create(childPath(INVENTORY as ZPath, host), data, { mode: 'ephemeral' });
+}
+
+async function deleteSubtree(client: ZkClient, path: ZPath): Promise<void> {
+  const { names } = await client.getChildren(path);
+  for (const name of names) await deleteSubtree(client, childPath(path, name));
+  await client.delete(path, -1);
+}
+
+async function showRing(workbench: Workbench): Promise<void> {
   await workbench.expand(...SERVICE, 'providers');
   await workbench.sideBar.settled();
   const row = await workbench.rowByPath(...SERVICE, 'providers');
   await row.hover();
   const button = row.getByRole('button', { name: 'Show Hash Ring' });
-  await button.hover();
-  await onButton?.();
   await button.click();
   await workbench.webview().locator('table.servers .name').first().waitFor();
 }
@@ -79,24 +97,39 @@ describe('the static sample', () => {
 
   it('records the tour', async () => {
     const { workbench, connectString } = sample();
-    const client = createNodeClient({ connectString });
-    await client.connect();
+    const [client, leaver] = await Promise.all([connect(connectString), connect(connectString)]);
     await workbench.expand('Sample', 'config', 'gateway');
-    await workbench.sideBar.click('Sample', 'config', 'gateway', 'routes.json');
-    await expect.poll(() => workbench.editorText()).toContain('"routes"');
+    await workbench.sideBar.click('Sample', 'config', 'gateway', 'rate-limits.properties');
+    await expect.poll(() => workbench.editorText()).toContain('customer=100');
     await workbench.sideBar.settled();
     const film = await startFilm(workbench.page);
     await film.show(1_800);
-    for (const name of ['inventory-6', 'inventory-7']) {
-      const data = encodeUtf8(curatorInstance(name));
-      await client.create(childPath(INVENTORY as ZPath, name), data, { mode: 'ephemeral' });
-      await expect.poll(() => workbench.sideBar.badge(workbench.row(name))).toBe('+');
-      await film.show(1_100);
-    }
+
+    await workbench.contextMenu(workbench.row('Sample'), 'Show History');
+    const history = workbench.pane('History').root;
+    const line = (text: string) => history.locator('.monaco-list-row', { hasText: text }).first();
+    await line('Watching /;').waitFor();
+    await register(leaver, 'inventory-6');
+    await line('inventory-6:8080 joined').waitFor();
+    await leaver.close();
+    await line('inventory-6:8080 left').waitFor();
+    const limits = RATE_LIMITS as ZPath;
+    const text = decodeUtf8((await client.getData(limits)).data) ?? "";
+    await client.setData(limits, encodeUtf8(text.replace('customer=100', 'customer=250')), -1);
+    await line('rate-limits').waitFor();
+    await register(client, 'inventory-7');
+    await line('inventory-7:8080 joined').waitFor();
+    await film.show(2_800);
+
+    await line('rate-limits').click();
+    await workbench.page.locator('.monaco-diff-editor .line-insert').first().waitFor();
+    await film.show(2_200);
     await client.close();
+    await workbench.closeEditors();
+    await workbench.run('View: Toggle Panel Visibility');
     await workbench.sideBar.collapse('Sample', 'config');
     await workbench.sideBar.collapse('Sample', 'services');
-    await showRing(workbench, () => film.show(1_400));
+    await showRing(workbench);
     await typeKey(workbench);
     await film.show(3_000);
     await film.save('media/docs/tour.webp');
@@ -118,7 +151,7 @@ describe('the static sample', () => {
     const { workbench } = sample();
     await workbench.hideSideBar();
     await workbench.openFile('search.zkplan.json');
-    await workbench.webview().locator('.latency .own').waitFor();
+    await workbench.webview().locator('.latency').waitFor();
     await workbench.webview().locator('h1').click();
     await capture(workbench, 'plan');
     await workbench.closeEditors();
@@ -155,8 +188,16 @@ describe('the live sample', () => {
     await page.locator('[data-section="balance"] > summary').click();
   });
 
+});
+
+describe('the sample without its Solr problem', () => {
+  const sample = useSample(false);
+
   it('captures a restart in progress', async () => {
-    const { workbench } = sample();
+    const { workbench, connectString } = sample();
+    const client = await connect(connectString);
+    await deleteSubtree(client, SOLR as ZPath);
+    await client.close();
     const page = workbench.webview();
     await workbench.contextMenu(workbench.row('Sample'), 'Manage Servers', 'Rolling Restart…');
     await (await Dialog.find(workbench.page)).press('Restart');
