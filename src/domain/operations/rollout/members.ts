@@ -177,7 +177,7 @@ function placeServer(
   const isTaken = [...others].some(
     ([otherId, other]) =>
       otherId !== id &&
-      other.host === host &&
+      other.host.toLowerCase() === host.toLowerCase() &&
       (other.quorumPort === line.quorumPort || other.electionPort === line.electionPort),
   );
   if (isTaken)

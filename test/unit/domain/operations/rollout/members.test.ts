@@ -85,6 +85,7 @@ describe('a change of members', () => {
     [add('3=d'), 'Server 3 already runs as c:'],
     [add('server.3=c:2888:3888:observer'), 'Server 3 already runs as c:'],
     [add('4=c'), 'the address of another server'],
+    [add('4=C'), 'the address of another server'],
     [{ ...add('d'), remove: ['4'] }, 'both join and leave'],
     [{ replace: server('3=b') }, 'the address of another server'],
     [{ replace: server('3=d'), gone: [2] }, 'one server at a time'],
