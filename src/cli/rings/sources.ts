@@ -3,16 +3,20 @@ import { dirname, join, resolve, sep } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { silentLogger } from '../../base/logger';
 import { UserError } from '../../base/userError';
+import { listNames } from '../../domain/applications/common/text';
 import type { RingChoices, RingMembers } from '../../domain/rings/choices';
+import { findRings, type RingLocation, selectRing } from '../../domain/rings/discovery/findRings';
 import { describeSkipped } from '../../domain/rings/discovery/parse';
 import { type RingFacts, toPoolFacts } from '../../domain/rings/ringFacts';
 import { normalizeRelativePath, readRingFile } from '../../domain/rings/ringFile';
-import { RingSource } from '../../services/rings/ringSource';
+import { createTree, RingSource } from '../../services/rings/ringSource';
 import { ZnodeCache } from '../../zk/cache/znodeCache';
 import { UsageError } from '../shared/command';
 import { type EnsembleValues, PATH, resolveEnsemble, withClient } from '../shared/ensemble';
 import { findSavedConnection } from '../shared/savedConnections';
 import { loadPool, readServerFile, readText } from './placementArguments';
+
+const MAX_LISTED_RINGS = 20;
 
 type Registry = Extract<RingMembers, { path: string }>;
 
@@ -28,19 +32,32 @@ export function parseRegistryArgument(text: string): Registry {
   return { connection, path: text.slice(slash) };
 }
 
-/** Connects and reads a registry's ring once. */
+/** Where the editor asks which ring to show, `zkw` lists them. */
+function rejectSeveral(rings: readonly RingLocation[]): never {
+  const paths = listNames(
+    rings.map(({ path }) => path),
+    MAX_LISTED_RINGS,
+  );
+  throw new UsageError(l10n.t('this znode has several rings; use one of: {0}', paths));
+}
+
+/** Connects and reads once the ring that a znode has or stands for. */
 export async function readRegistryFacts(
   registry: Registry,
   values: EnsembleValues,
 ): Promise<RingFacts> {
-  const path = PATH.parse(registry.path);
+  const given = PATH.parse(registry.path);
   const ensemble = await resolveEnsemble(registry.connection, values);
   return withClient(ensemble, async (client) => {
-    const model = new ZnodeCache(client, silentLogger);
     const options = { connectString: ensemble.connectString };
+    const tree = createTree({ client, options });
+    const rings = registry.layout ? [] : await tree.attempt(() => findRings(given, tree));
+    const found = await selectRing(rings ?? [], tree, rejectSeveral);
+    const { path, layout } = found ?? { path: given, layout: registry.layout };
+    const model = new ZnodeCache(client, silentLogger);
     const source = new RingSource({ client, model, options }, path, registry.consumer);
     try {
-      const ring = await source.read(registry.layout);
+      const ring = await source.read(layout);
       const { members, kind, problems, caveats = [], variants = [] } = ring;
       // The page shows this in its list of calls.
       const shown = variants.length > 1 ? variants.filter(({ isShown }) => isShown) : [];

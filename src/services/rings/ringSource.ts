@@ -20,11 +20,23 @@ import { ZkError } from '../../zk/api/errors';
 import type { ZnodeChange } from '../../zk/cache/cacheEntries';
 import type { Session } from '../../zk/sessions';
 import { SharedEntries, WatchedSource } from '../applications/watchedSource';
+import { createZnodeSource } from '../applications/znodeSource';
 
 /** Enough for a znode per member and a large `state.json`. */
 const LIMITS = { maxEntries: 5_000, maxTotalEntries: 5_000 };
 
 export type RingSession = Pick<Session, 'model' | 'client' | 'options'>;
+
+/** Longer lists of children are not read just to look for rings. */
+const MAX_CHILDREN = 10_000;
+
+/** A session's tree, read without watches, to look for rings in. */
+export function createTree({ client, options }: Omit<RingSession, 'model'>): ApplicationTree {
+  return new ApplicationTree(createZnodeSource(client, { maxChildren: MAX_CHILDREN }), {
+    now: Date.now(),
+    chroot: chrootOf(options.connectString),
+  });
+}
 
 /** Reads the ring at a znode, and keeps everything that it has read cached and watched. */
 export class RingSource implements Disposable {

@@ -1,16 +1,15 @@
 import * as l10n from '@vscode/l10n';
-import { ApplicationTree } from '../../domain/applications/common/applicationTree';
+import type { ApplicationTree } from '../../domain/applications/common/applicationTree';
 import type { RingMembers } from '../../domain/rings/choices';
 import {
-  findApplications,
   findRings,
   leadsToRing,
   type RingLocation,
+  selectRing,
 } from '../../domain/rings/discovery/findRings';
 import { displayName } from '../../domain/znodes/displayName';
-import { parentPath, ROOT, type ZPath } from '../../domain/znodes/path';
-import { createZnodeSource } from '../../services/applications/znodeSource';
-import { chrootOf } from '../../zk/api/connectString';
+import { parentPath, type ZPath } from '../../domain/znodes/path';
+import { createTree } from '../../services/rings/ringSource';
 import type { Session } from '../../zk/sessions';
 import type { Prompter } from '../shared/prompts/prompter';
 import type { ZnodeLocation } from '../shared/znodes/znodeLocation';
@@ -22,9 +21,6 @@ export interface ChooseRingServices {
   readonly sessions: { get(id: string): TreeSession | undefined };
   readonly ui: Pick<Prompter, 'pick'>;
 }
-
-/** Longer lists of children are not read just to look for rings. */
-const MAX_CHILDREN = 10_000;
 
 /**
  * Returns the ring that a znode stands for, and asks if there are several, as in a Solr cluster.
@@ -67,32 +63,16 @@ export async function pickRing(
   tree: ApplicationTree,
   ui: ChooseRingServices['ui'],
 ): Promise<Omit<RingLocation, 'name'> | undefined> {
-  const [first] = rings;
-  if (!first) return undefined;
-  const { name, ...ring } =
-    rings.length === 1
-      ? first
-      : await ui.pick({
-          title: l10n.t('Show Hash Ring'),
-          placeholder: askWhich(first),
-          items: rings.map((value) => ({ label: displayName(value.name), value })),
-        });
-  if (ring.layout !== 'dubbo') return ring;
-  // An interface without providers of its own may be served by applications.
-  const registry = parentPath(parentPath(ring.path) ?? ROOT) ?? ROOT;
-  const applications = await tree.attempt(() => findApplications(registry, name, tree));
-  return (await pickRing(applications ?? [], tree, ui)) ?? ring;
+  return selectRing(rings, tree, (several) =>
+    ui.pick({
+      title: l10n.t('Show Hash Ring'),
+      placeholder: askWhich(several[0]?.layout),
+      items: several.map((value) => ({ label: displayName(value.name), value })),
+    }),
+  );
 }
 
-function askWhich({ layout }: RingLocation): string {
+function askWhich(layout: RingLocation['layout'] | undefined): string {
   if (layout === 'kafkaTopic') return l10n.t('Which topic?');
   return layout === 'solrState' ? l10n.t('Which collection?') : l10n.t('Which service?');
-}
-
-/** A session's tree, read without watches. */
-export function createTree({ client, options }: TreeSession): ApplicationTree {
-  return new ApplicationTree(createZnodeSource(client, { maxChildren: MAX_CHILDREN }), {
-    now: Date.now(),
-    chroot: chrootOf(options.connectString),
-  });
 }

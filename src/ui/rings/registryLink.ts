@@ -17,10 +17,11 @@ import type { RegistryLink } from '../../domain/rings/proxies/pool';
 import type { ConnectionProfile } from '../../domain/znodes/connection/connection';
 import { displayName } from '../../domain/znodes/displayName';
 import { isWithin, type ZPath } from '../../domain/znodes/path';
+import { createTree } from '../../services/rings/ringSource';
 import { chrootOf } from '../../zk/api/connectString';
 import { sharesServer } from '../../zk/api/sharesServer';
 import type { Prompter } from '../shared/prompts/prompter';
-import { createTree, pickRing, type ChooseRingServices, type ZnodeMembers } from './chooseRing';
+import { pickRing, type ChooseRingServices, type ZnodeMembers } from './chooseRing';
 
 /** A Dubbo reference or service whose providers are in a ZooKeeper registry. */
 export interface RegistryTarget extends RegistryAddress {

@@ -68,6 +68,22 @@ it.each([
   ).toMatchObject(shown);
 });
 
+it.each([
+  ['/dubbo', ORDERS],
+  ['/dubbo/com.example.OrderService', ORDERS],
+  ['/solr/collections/logs/state.json', '/solr/collections/logs'],
+])('finds the ring that %s stands for, as the editor does', async (given, path) => {
+  const { stdout } = await ring('place', ...znode(path), ...KEYS);
+  expect(await ring('place', ...znode(given), ...KEYS)).toMatchObject({ stdout });
+});
+
+it.each([
+  ['/kafka', '/kafka/brokers/topics/orders, /kafka/brokers/topics/payments'],
+  ['/solr', '/solr/collections/logs, /solr/collections/products'],
+])('lists the rings of %s', async (given, paths) => {
+  expect((await ring('shares', ...znode(given))).stderr).toContain(paths);
+});
+
 it('states the condition of a hypothetical ring, until the user chooses', async () => {
   const args = ['shares', ...znode('/services/inventory')];
   expect((await ring(...args)).stderr).toContain('Hypothetical: If your clients used');

@@ -53,6 +53,25 @@ export async function findRings(path: ZPath, tree: ApplicationTree): Promise<Rin
   return stats.some(({ numChildren }) => numChildren > 0) ? interfaces : [];
 }
 
+/**
+ * Settles on one of these rings, and calls `choose` if there are several. Returns undefined if there
+ * is none.
+ */
+export async function selectRing(
+  rings: readonly RingLocation[],
+  tree: ApplicationTree,
+  choose: (rings: readonly RingLocation[]) => Promise<RingLocation>,
+): Promise<Omit<RingLocation, 'name'> | undefined> {
+  const [first] = rings;
+  if (!first) return undefined;
+  const { name, ...ring } = rings.length === 1 ? first : await choose(rings);
+  if (ring.layout !== 'dubbo') return ring;
+  // An interface without providers of its own may be served by applications.
+  const registry = parentPath(parentPath(ring.path) ?? ROOT) ?? ROOT;
+  const applications = await tree.attempt(() => findApplications(registry, name, tree));
+  return (await selectRing(applications ?? [], tree, choose)) ?? ring;
+}
+
 /** Locates one topic of a Kafka cluster, or all that have a ring. */
 async function locateTopics(
   root: ZPath,

@@ -3,9 +3,9 @@ import { describe, expect, it, vi } from 'vitest';
 import { hasRing, isRingPath } from '../../../../src/domain/rings/discovery/detect';
 import { findRings, leadsToRing } from '../../../../src/domain/rings/discovery/findRings';
 import { childPath, ROOT, type ZPath } from '../../../../src/domain/znodes/path';
+import { createTree } from '../../../../src/services/rings/ringSource';
 import {
   chooseRing,
-  createTree,
   findSuitableZnode,
   type TreeSession,
 } from '../../../../src/ui/rings/chooseRing';
