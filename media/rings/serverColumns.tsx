@@ -127,7 +127,7 @@ export function createServerColumns({ snapshot, parts, summary }: RingPageState)
     after !== undefined && extra(numberColumn(l10n.t('Loses'), ({ loss }) => [loss || undefined])),
     servers.some(({ zone }) => zone !== '') &&
       extra(textColumn(l10n.t('Zone'), ({ zone }) => zone)),
-    servers.some(({ state }) => state !== '' && state !== 'unknown') &&
+    servers.some(({ state }) => state !== '') &&
       extra(
         textColumn(l10n.t('State'), ({ state }) => state && describeServerState(state)),
         !hasIdleServer,

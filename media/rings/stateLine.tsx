@@ -8,7 +8,7 @@ export function StateLine() {
   return (
     <div class="ring-state" data-state={state.kind} role="status">
       {/* A message means that the ring is missing or outdated, so "Exact" would be false. */}
-      {message === '' && (
+      {message === '' && state.kind !== 'none' && (
         <p>
           <strong>{labelRingState(state)}</strong> · {state.reason}
         </p>

@@ -36,9 +36,14 @@ export function summarizeRing(
     const [figure, what] = [sharePercent(unowned), l10n.t('of the hash space has no owner')];
     return { title: '', figure, lines: [what], sentence: `⚠ ${figure} ${what}` };
   }
-  return snapshot.after
-    ? summarizeMoves(snapshot.after, parts)
-    : { ...summarizeServer(parts, mostLoaded), caption: l10n.t('Most loaded') };
+  if (snapshot.after) return summarizeMoves(snapshot.after, parts);
+  const summary = { ...summarizeServer(parts, mostLoaded), caption: l10n.t('Most loaded') };
+  const isEven = parts.byIndex.every(
+    ({ fair, ratio }) => fair === 0 || formatRatio(ratio) === formatRatio(1),
+  );
+  return isEven
+    ? { ...summary, sentence: l10n.t('Each has its fair share {0}.', describeWhole(parts)) }
+    : summary;
 }
 
 /** Warns of servers that get more requests than they can handle, with the what-if applied. */
@@ -81,16 +86,20 @@ export function summarizeKey(
   };
 }
 
+/** Says what the shares are shares of. */
+function describeWhole({ keys, requests }: Distribution): string {
+  return requests > keys
+    ? l10n.t('of {0} requests', formatCount(requests))
+    : keys > 0
+      ? l10n.t('of {0} keys', formatCount(keys))
+      : l10n.t('of the hash space');
+}
+
 /** Summarizes one server's share. */
-export function summarizeServer({ keys, requests }: Distribution, part: ServerShare): ChartSummary {
+export function summarizeServer(parts: Distribution, part: ServerShare): ChartSummary {
   const { after, fair, ratio, level, name: title } = part;
   const { label } = part.server;
-  const what =
-    requests > keys
-      ? l10n.t('of {0} requests', formatCount(requests))
-      : keys > 0
-        ? l10n.t('of {0} keys', formatCount(keys))
-        : l10n.t('of the hash space');
+  const what = describeWhole(parts);
   if (fair === 0) {
     const lines = [what, l10n.t('takes no keys')];
     return {

@@ -30,7 +30,11 @@ export function decideRingState(facts: RingFacts, choices: Choices = { options: 
     return { kind: 'none', reason: message || l10n.t('No servers were found.'), caveats, notes };
   }
   const { preset: id, options } = resolvePreset(choices, facts);
-  const { title = id, caveat, options: specs = [] } = findPreset(id) ?? {};
+  const { title = id, caveat, policy, options: specs = [] } = findPreset(id) ?? {};
+  if (policy) {
+    const reason = l10n.t('{0} does not hash keys. Set another preset in the ring file.', title);
+    return { kind: 'none', reason, caveats, notes };
+  }
   const state = (kind: RingState['kind'], reason: string): RingState => ({
     kind,
     reason,

@@ -111,7 +111,8 @@ export function computeRing(input: RingInput): Result<RingResult> {
       label: displayName(shown ? labelServer(now.preset, shown) : name, NAME_LENGTH),
       weight: member?.weight ?? 1,
       zone: displayName(member?.zone ?? '', LABEL_LENGTH),
-      state: member?.state ?? '',
+      // A file doesn't know whether its servers are up, and saying so in every row looks like a fault.
+      state: member && member.state !== 'unknown' ? member.state : '',
       ...(member?.shard && { shard: member.shard }),
       share,
       fair: fair[row] ?? 0,

@@ -21,10 +21,11 @@ import type { Placement } from '../../domain/rings/placement/placement';
 import { evaluateStrategies, type Strategy } from '../../domain/rings/placement/strategies';
 import { suggestWeights } from '../../domain/rings/placement/suggestWeights';
 import type { Assignment } from '../../domain/rings/placement/types';
-import { tryWhatIf, type WhatIf } from '../../domain/rings/placement/whatIf';
+import { tryWhatIf, type WhatIf, withoutAppliedChanges } from '../../domain/rings/placement/whatIf';
 import { resolvePreset } from '../../domain/rings/presetChoice';
 import { MAX_LISTED_KEYS } from '../../domain/rings/ringFields';
 import type { ParsedRingFile } from '../../domain/rings/ringFile';
+import { decideRingState } from '../../domain/rings/ringState';
 import { displayName } from '../../domain/znodes/displayName';
 import type { FromRingPage, RingComparison, RingEvent, ToRingPage } from '../../protocol/ring';
 import type { ConnectionLookup } from '../shared/znodes/target';
@@ -259,6 +260,11 @@ export class RingController implements Disposable {
           describeLeaderChange(program?.assignment, state.program?.assignment))
         : undefined;
       this.isFirst = false;
+      // A registry's servers come and go, but a file changes because the user acts on the preview.
+      if (isChange && state.isPool && members.length > 0) {
+        const whatIf = withoutAppliedChanges(this.current.whatIf, state.next?.servers ?? members);
+        this.current = { ...this.current, whatIf };
+      }
       const earlier = this.lastGood?.now;
       this.recompute();
       if (text !== undefined) {
@@ -324,7 +330,7 @@ export class RingController implements Disposable {
     const { members = [] } = this.state;
     this.result = undefined;
     this.errors = [];
-    if (members.length === 0) {
+    if (decideRingState(this.state, this.current).kind === 'none') {
       this.lastGood = undefined;
       return;
     }

@@ -76,6 +76,20 @@ export function applyWhatIf<S extends Server>(
 const flags = (names: readonly string[]): Map<string, boolean> =>
   new Map(names.map((name) => [name, true]));
 
+/** Drops the removals and additions that these servers already reflect. */
+export function withoutAppliedChanges(whatIf: WhatIf, servers: readonly Server[]): WhatIf {
+  const names = new Set(servers.map(nameOf));
+  const addresses = new Set(servers.map(({ address }) => address));
+  return {
+    ...whatIf,
+    removed: whatIf.removed.filter((name) => names.has(name) || addresses.has(name)),
+    added: whatIf.added.filter((text) => {
+      const typed = parseServerText(text);
+      return isProblems(typed) || typed.some(({ address }) => !addresses.has(address));
+    }),
+  };
+}
+
 /** Returns the placement that results from a what-if, or undefined if the what-if is empty. */
 export function tryWhatIf(now: Placement, whatIf: WhatIf): Result<Placement | undefined> {
   if (isEmptyWhatIf(whatIf)) return undefined;

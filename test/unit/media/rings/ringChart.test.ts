@@ -115,12 +115,19 @@ describe('ring chart', () => {
 describe('ring chart summary', () => {
   it.each([
     [0.15, /^⚠ 25(\.0+)?% of the hash space has no owner$/],
-    [0.2, /its fair share/],
+    [0.2, /fair share/],
   ])('leads with what has no owner, if five leaders own %d each', (share, expected) => {
     const ring = snapshotFor({});
     const leaders = ring.servers.map((server) => ({ ...server, share }));
     const snapshot = { ...ring, isAssigned: true, servers: leaders };
     expect(sentence(snapshot, computeDistribution(snapshot, undefined))).toMatch(expected);
+  });
+
+  it('singles out no server of an even ring', () => {
+    const snapshot = snapshotFor({ preset: 'modulo' });
+    expect(sentence(snapshot, computeDistribution(snapshot, undefined))).toBe(
+      'Each has its fair share of the hash space.',
+    );
   });
 
   it('names the most loaded server', () => {

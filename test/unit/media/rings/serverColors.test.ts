@@ -1,5 +1,7 @@
+import { lab } from 'd3';
 import { describe, expect, it } from 'vitest';
 import { assignColors, type ColorIndexes } from '../../../../media/rings/serverColors';
+import manifest from '../../../../package.json';
 
 const NONE: ColorIndexes = new Map();
 const pool = (count: number, first = 0) =>
@@ -38,3 +40,13 @@ describe('assignColors', () => {
     }
   });
 });
+
+it.each(['dark', 'light', 'highContrast', 'highContrastLight'] as const)(
+  'tells the two blues apart by their lightness in the %s theme',
+  (theme) => {
+    const [sky = 0, blue = 0] = manifest.contributes.colors
+      .filter(({ id }) => /ringServer[25]$/.test(id))
+      .map(({ defaults }) => lab(defaults[theme]).l);
+    expect(sky - blue).toBeGreaterThan(18);
+  },
+);

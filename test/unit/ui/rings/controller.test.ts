@@ -39,6 +39,7 @@ async function open(isOpen = true, children: Readonly<Record<string, Uint8Array>
   const watched = new Map<string, () => void>();
   const content = { keys: 'one\ntwo' };
   let current = isOpen ? session : undefined;
+  let report: ((state: FeedState) => void) | undefined;
   const feedServices = {
     sessions: {
       get: () => current,
@@ -58,6 +59,7 @@ async function open(isOpen = true, children: Readonly<Record<string, Uint8Array>
       connections: { find: () => ({ name: 'Local' }) },
       feed: (members, onChange) => {
         if ('path' in members) return new ZnodeFeed(members, feedServices, onChange);
+        report = onChange;
         const servers = 'servers' in members ? members.servers : [{ address: 'a:11211' }];
         const program = { preset: 'twemproxy-ketama', options: { hash: 'md5' } };
         const pool = 'file' in members && { program };
@@ -103,7 +105,12 @@ async function open(isOpen = true, children: Readonly<Record<string, Uint8Array>
     current = next ? session : undefined;
     onDidChange.fire('local');
   };
+  const editPool = (...listed: string[]): void => {
+    const members = toListedMembers(listed.map((address) => ({ address })));
+    report?.({ ...INITIAL_FEED_STATE, isPool: true, members });
+  };
   return {
+    editPool,
     client,
     model,
     controller,
@@ -123,6 +130,31 @@ async function open(isOpen = true, children: Readonly<Record<string, Uint8Array>
 const until = (check: () => void): Promise<void> => vi.waitFor(check, { timeout: 30_000 });
 
 describe('RingController', () => {
+  it('has no ring for a preset that does not hash keys', async () => {
+    const { controller, last, addresses } = await open();
+    await until(() => expect(addresses()).toHaveLength(2));
+    controller.choose({ ...controller.choices, preset: 'round-robin' });
+    expect(last()).toMatchObject({ state: { kind: 'none' }, servers: [] });
+  });
+
+  it('gives a listed server a state only if it is marked down', async () => {
+    const { controller, last } = await open();
+    const servers = [{ address: 'a:1' }, { address: 'b:1', down: true }];
+    controller.choose({ ...controller.choices, members: { servers } });
+    expect(last().servers.map(({ state }) => state)).toEqual(['', 'down']);
+  });
+
+  it('drops the previewed changes that the user then makes in the pool’s file', async () => {
+    const { controller, last, editPool } = await open();
+    const whatIf = { removed: ['a:1', 'b:1'], added: ['d:1=2', 'e:1'] };
+    controller.choose({ ...controller.choices, members: { file: 'nginx.conf', pool: 'u' } });
+    editPool('a:1', 'b:1', 'c:1');
+    controller.choose({ ...controller.choices, whatIf });
+    editPool(); // A file is often invalid halfway through an edit.
+    editPool('b:1', 'c:1', 'd:1');
+    expect(last().choices.whatIf).toEqual({ removed: ['b:1'], added: ['e:1'] });
+  });
+
   it('tracks members that join, change and leave, and records an event for each', async () => {
     const { client, last, addresses } = await open();
     await until(() => expect(addresses()).toEqual(['10.0.0.1:80', '10.0.0.2:80']));
