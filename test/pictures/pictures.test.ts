@@ -3,8 +3,8 @@ import { chromium } from 'playwright-core';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { decodeUtf8, encodeUtf8 } from '../../src/domain/common/textCoding';
 import { childPath, type ZPath } from '../../src/domain/znodes/path';
-import { curatorInstance, INVENTORY } from '../../src/sandbox/sample/data/curator';
 import { RATE_LIMITS } from '../../src/sandbox/sample/data/configs';
+import { curatorInstance, INVENTORY } from '../../src/sandbox/sample/data/curator';
 import { SOLR } from '../../src/sandbox/sample/data/solr';
 import type { ZkClient } from '../../src/zk/api/client';
 import { createNodeClient } from '../../src/zk/engine/nodeClient';
@@ -114,7 +114,7 @@ describe('the static sample', () => {
     await leaver.close();
     await line('inventory-6:8080 left').waitFor();
     const limits = RATE_LIMITS as ZPath;
-    const text = decodeUtf8((await client.getData(limits)).data) ?? "";
+    const text = decodeUtf8((await client.getData(limits)).data) ?? '';
     await client.setData(limits, encodeUtf8(text.replace('customer=100', 'customer=250')), -1);
     await line('rate-limits').waitFor();
     await register(client, 'inventory-7');
@@ -187,7 +187,6 @@ describe('the live sample', () => {
     await capture(workbench, 'health');
     await page.locator('[data-section="balance"] > summary').click();
   });
-
 });
 
 describe('the sample without its Solr problem', () => {
