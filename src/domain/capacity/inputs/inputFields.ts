@@ -146,6 +146,6 @@ export const poolUse = ({ uses }: PlanInput): keyof typeof POOL_USES | undefined
 /** Whether the plan lists any systems under `uses`. */
 export const hasUses = ({ uses }: PlanInput): boolean => Object.keys(uses).length > 0;
 
-/** Whether the plan was saved from or applied to a running ensemble, whose ports it keeps. */
+/** Whether the plan was saved from a running ensemble, whose ports it keeps. */
 export const hasRunningServers = ({ ensemble }: PlanInput): boolean =>
   Object.keys(ensemble.keptSettings).length > 0 || listHosts(ensemble).some(({ line }) => line);

@@ -119,7 +119,7 @@ export function compareMembers({
   const compare = (title: string, actual: number, wanted: number): Difference[] => {
     if (actual === wanted) return [];
     const text = l10n.t('{0}: {1} configured, {2} planned', title, actual, wanted);
-    const shortfall = l10n.t("The plan's load and availability goal need them.");
+    const shortfall = l10n.t('The plan needs them for its load, or to survive failures.');
     return [
       {
         text,
