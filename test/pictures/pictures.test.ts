@@ -32,6 +32,7 @@ it('renders the extension icon', async () => {
   await browser.close();
 });
 
+const SIZE = { width: 1280, height: 760 };
 const SERVICE = ['Sample', 'dubbo', 'com.example.OrderService'];
 /** A key of the server that the ring's picture removes. */
 const KEY = 'order-1042';
@@ -42,7 +43,7 @@ function useSample(churn: boolean): () => Sample {
   beforeAll(async () => {
     // Use the default layout that users see, including rounded corners.
     const settings = { 'window.density.layout': 'default', 'breadcrumbs.enabled': false };
-    sample = await openSample({ churn, settings, viewport: { width: 1280, height: 760 } });
+    sample = await openSample({ churn, settings, viewport: SIZE });
     await sample.workbench.closeEditors();
     return () => sample.close();
   });
@@ -51,9 +52,13 @@ function useSample(churn: boolean): () => Sample {
 }
 
 /** Saves a screenshot as WebP, which Playwright can't write, because it ships with the extension. */
-async function capture({ page }: Workbench, name: string): Promise<void> {
+async function capture({ page }: Workbench, name: string, height = SIZE.height): Promise<void> {
   const browser = await page.context().newCDPSession(page);
-  const { data } = await browser.send('Page.captureScreenshot', { format: 'webp', quality: 75 });
+  const { data } = await browser.send('Page.captureScreenshot', {
+    format: 'webp',
+    quality: 75,
+    clip: { x: 0, y: 0, width: SIZE.width, height, scale: 1 },
+  });
   await writeFile(`media/docs/${name}.webp`, Buffer.from(data, 'base64'));
 }
 
@@ -203,6 +208,7 @@ describe('the sample without its Solr problem', () => {
     // The pause after the first server lasts seconds, which a locator's intervals could miss.
     const progress = () => page.locator('.rollout').innerText();
     await expect.poll(progress, { interval: 20 }).toMatch(/stays up[^]*Done[^]*3 of 3/);
-    await capture(workbench, 'restart');
+    // The findings below the remaining steps have nothing to do with the restart.
+    await capture(workbench, 'restart', 406);
   });
 });
