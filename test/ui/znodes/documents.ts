@@ -136,6 +136,21 @@ export const documents = (scene: () => Scene) =>
       await kazoo.delete('/docs/back', { recursive: true });
     });
 
+    longIt('does so too if only the deletion of its parent was seen', async () => {
+      await kazoo.create('/docs/away/hidden', 'old', { makepath: true });
+      await tree.expand('Reader', 'docs', 'away');
+      await tree.doubleClick('Reader', 'docs', 'away', 'hidden');
+      await expect.poll(text).toBe('old');
+      await open('binary');
+      await tree.collapse('Reader', 'docs', 'away');
+      await kazoo.delete('/docs/away', { recursive: true });
+      const mark = workbench.tab('hidden').locator('.strikethrough');
+      await mark.waitFor();
+      await kazoo.create('/docs/away/hidden', 'new', { makepath: true });
+      await mark.waitFor({ state: 'detached' });
+      await kazoo.delete('/docs/away', { recursive: true });
+    });
+
     longIt('decodes a GBK value after the user chooses its encoding', async () => {
       const { page, quickInput } = workbench;
       await open('gbk');

@@ -357,6 +357,11 @@ export class ZnodeFileSystem extends DisposableOwner implements vscode.FileSyste
       if (type === 'children' || type === 'stat') continue;
       const uri = znodeUri(connectionId, path);
       if (type === 'deleted' || type === 'created') this.watchForReturn(uri, type === 'deleted');
+      // VS Code also strikes through the tabs below a deleted znode, which may have had no event.
+      if (type === 'deleted')
+        for (const key of this.known.keys())
+          if (key.startsWith(`${uri.toString()}/`))
+            this.watchForReturn(vscode.Uri.parse(key), true);
       if (type === 'deleted') events.push({ type: vscode.FileChangeType.Deleted, uri });
       else if (type === 'created') events.push({ type: vscode.FileChangeType.Created, uri });
       else this.reloads.run(uri.toString(), () => this.reload(uri));
