@@ -48,6 +48,8 @@ export function listSeenRows(
   const isListed = (event: FeedEvent): boolean => {
     if (!concernsSubtree(event, top) || event.time < since) return false;
     if (event.type === 'gap') {
+      // The end of a narrower watch says nothing about this subtree, which has marks of its own.
+      if (event.reason === 'stopped' && !isWithin(top, event.path)) return false;
       if (event.reason !== 'dropped') openGaps.add(event.path);
       return true;
     }

@@ -44,6 +44,12 @@ it('shows the end of a gap despite a filter', () => {
   expect(rows.map(({ event }) => event.id)).toEqual([2, 1]);
 });
 
+it('shows no gap for a narrower subtree that is no longer watched', () => {
+  const stopped = { type: 'gap', reason: 'stopped' };
+  const rows = list([{ ...stopped, path: '/app' }, stopped]);
+  expect(rows.map(({ text }) => text)).toEqual(['Gap: stopped watching /']);
+});
+
 it('names the znode of a fold if there is only one', () => {
   const rows = list(Array<object>(20).fill({ type: 'dataChanged', path: '/app/tick' }));
   expect(rows.at(-1)?.text).toBe('/app/tick: 18 earlier changes');
