@@ -138,6 +138,11 @@ export const history = (scene: () => Scene) =>
       await row('Watching /;').waitFor();
       await kazoo.create('/a-feed/services/size', '47');
       await row('size created: 47').waitFor();
+      await workbench.run('View: Hide Panel');
+      await view.root.waitFor({ state: 'hidden' });
+      await kazoo.create('/a-feed/collapsed/limit', '5', { makepath: true });
+      await workbench.run('View: Toggle Panel Visibility');
+      await row('limit created: 5').waitFor();
       await row('10.0.1.11:80 left').click();
       await expectDiff('cart-1', '');
       await workbench.closeEditors();

@@ -53,6 +53,8 @@ interface Scope {
 
 /** Batches a busy feed, and gives a write's journal entry time to be closed. */
 const RENDER_DELAY_MS = 1_000;
+/** The view shares the panel with the terminal, so it is often hidden while the user causes changes. */
+const HIDDEN_WATCH_MS = 10 * 60_000;
 
 interface Side {
   readonly isUnseen?: boolean;
@@ -75,9 +77,14 @@ interface Sides {
 export class History extends DisposableOwner {
   private readonly view = this.store.add(
     new HistoryView<Scope>(() => {
-      this.follow();
+      this.unwatchLater.dispose();
+      if (this.view.isVisible) this.follow();
+      else this.unwatchLater.schedule();
       this.renderSoon.schedule();
     }),
+  );
+  private readonly unwatchLater = this.store.add(
+    new Coalescer(HIDDEN_WATCH_MS, () => this.unwatch()),
   );
   private readonly renderSoon = this.store.add(
     new Coalescer(RENDER_DELAY_MS, () => {
@@ -102,7 +109,7 @@ export class History extends DisposableOwner {
     super();
     this.diffs = this.store.add(new ChangeDiffs(context.undo));
     this.values = new RowValueReader(context.undo);
-    this.store.add({ dispose: () => this.watched?.store.dispose() });
+    this.store.add({ dispose: () => this.unwatch() });
     this.store.add(
       context.sessions.onDidChange((id) => {
         const [{ scope }, session] = [this, context.sessions.get(id)];
@@ -182,13 +189,17 @@ export class History extends DisposableOwner {
     await this.folders.goTo(this.requireFolder(), { zxid });
   }
 
-  /** Watches the subtree for as long as the view shows it. */
-  private follow(): void {
-    const { feed, selected } = (this.view.isVisible ? this.scope : undefined) ?? {};
-    if (this.watched?.feed === feed && this.watched?.path === selected?.path) return;
+  private unwatch(): void {
     this.watched?.store.dispose();
     this.watched = undefined;
-    if (!feed || !selected) return;
+  }
+
+  /** Watches the subtree that the view shows. A hidden view starts no new watch. */
+  private follow(): void {
+    const { feed, selected } = this.scope ?? {};
+    if (this.watched?.feed === feed && this.watched?.path === selected?.path) return;
+    this.unwatch();
+    if (!feed || !selected || !this.view.isVisible) return;
     const [{ path }, store] = [selected, new DisposableStore()];
     this.watched = { feed, path, store };
     store.add(
