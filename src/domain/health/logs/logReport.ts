@@ -286,11 +286,17 @@ function describeCrashLoop(
   if (at === undefined) return [];
   const starts = log.starts.filter((start) => Math.abs(at - (start.at ?? 0)) < EVENT_MS);
   const isOngoing = live ? isRecent(at, live.now) : (log.endAt ?? at) - at < EVENT_MS;
-  if (starts.length < CRASH_LOOP_STARTS || !isOngoing) return [];
-  const { line, at: since = at } = starts[0] ?? { line: 0 };
-  const fatal = RANKED.find(
-    (one) => one.kind === 'fatal' && (log.known.get(one)?.line ?? 0) > line,
-  );
+  // Whatever kept a server from starting has been fixed once it works.
+  const counted = isWorking(log, live) ? starts.filter(({ isRetry }) => !isRetry) : starts;
+  if (counted.length < CRASH_LOOP_STARTS || !isOngoing) return [];
+  const since = starts[0]?.at ?? at;
+  // Only the latest failure can be the one that repeats.
+  const fatal = starts
+    .slice(-2)
+    .map(({ line }) =>
+      RANKED.find((one) => one.kind === 'fatal' && (log.known.get(one)?.line ?? 0) > line),
+    )
+    .findLast((one) => one !== undefined);
   if (fatal && reasons.some((one) => one?.message === fatal)) return [];
   return [
     {

@@ -43,8 +43,13 @@ export interface ProgramLog {
   readonly unknown: Readonly<Partial<Record<'warning' | 'error', EntryGroup>>>;
   /** The line on which each marker last occurs. */
   readonly markers: Readonly<Partial<Record<LogMarker, number>>>;
-  /** How the latest runs of a server began, oldest first, and the last words of the run before. */
-  readonly starts: readonly (Moment & { readonly before: RawLine | undefined })[];
+  /** How the latest runs of a server began, oldest first. */
+  readonly starts: readonly (Moment & {
+    /** The last words of the run before. */
+    readonly before: RawLine | undefined;
+    /** Whether the run before never got as far as serving. */
+    readonly isRetry: boolean;
+  })[];
   readonly endAt: number | undefined;
   /** The ID that the server gave itself in its last run. */
   readonly myid: string | undefined;
@@ -226,7 +231,9 @@ class ProgramScanner {
     const { markers, starts, before } = this;
     if (marker === 'topic' && entry.level === undefined) return;
     if (marker === 'start' && (markers.standalone ?? 0) <= (markers.start ?? 0)) {
-      starts.push({ line: entry.line, at: this.timeOf(entry), before });
+      const isRetry =
+        Math.max(markers.ready ?? 0, markers.working ?? 0) < (starts.at(-1)?.line ?? 0);
+      starts.push({ line: entry.line, at: this.timeOf(entry), before, isRetry });
       if (starts.length > MAX_STARTS) starts.shift();
       this.myid = undefined;
     }

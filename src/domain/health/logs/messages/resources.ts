@@ -100,7 +100,7 @@ export const RESOURCE_MESSAGES: readonly LogMessage[] = [
       Cannot boot MetricsProvider | metrics provider class was not found
       Couldn't instantiate org.apache.zookeeper | Error opening zip file or JAR manifest
       Unrecognized option: -X | Unrecognized option: --add- | Improperly specified VM option`,
-    title: l10n.t('Java or a library is missing or doesn’t match'),
+    title: l10n.t('Java, a JVM option or a library is wrong or missing'),
     cause: l10n.t('The Java version, a JVM option or the class path is wrong.'),
     remedy: l10n.t(
       'Check JAVA_HOME, JVM options and duplicate JARs. A server needs the -bin download, not the source.',

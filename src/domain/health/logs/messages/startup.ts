@@ -91,7 +91,7 @@ export const STARTUP_MESSAGES: readonly LogMessage[] = [
     title: l10n.t('The server can’t open one of its ports'),
     cause: l10n.t('Another program or ZooKeeper process probably has the port.'),
     remedy: l10n.t(
-      'Find the program that has the port with ss -ltnp. Stop it or change the port, then restart.',
+      'Find the program that has the port with ss -ltnp. If it is a working ZooKeeper server, leave it running, and check the failed one’s myid and ports. Otherwise, stop it or change the port.',
     ),
   },
   {

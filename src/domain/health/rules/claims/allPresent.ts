@@ -13,7 +13,13 @@ import type { MemberList } from '../../monitoring/selfReport';
 import { memberAddresses, nameServers } from '../../monitoring/serverNames';
 import { groupQuorum } from '../../monitoring/voteGroups';
 import { trailingSamples } from '../server/history';
-import { describeAbsence, isElecting, readLogStep, recoverySteps } from '../server/quorum';
+import {
+  describeAbsence,
+  isElecting,
+  isRunning,
+  readLogStep,
+  recoverySteps,
+} from '../server/quorum';
 import { findSessionless, findUnseen, unknownMembers } from './access';
 import {
   type ClaimInput,
@@ -109,9 +115,16 @@ function describeReducedQuorum(
 ): RuleFinding {
   const { spare, voters, present } = model;
   const names = nameServers(missing);
+  // Without the leader's count, a server that we can't reach may still vote.
+  const mayVote = model.counted === undefined && missing.some((one) => !isRunning(one));
+  const warning = mayVote
+    ? l10n.t(
+        'Unless only the client port is affected, one more failure stops the ensemble, so don’t restart a working voter.',
+      )
+    : l10n.t('One more failure stops the ensemble, so don’t restart a working voter.');
   const outlook =
     spare === 0
-      ? l10n.t('One more failure stops the ensemble, so don’t restart a working voter.')
+      ? warning
       : l10n.t('Further failures that it survives: {0}.', spare ?? l10n.t('unknown'));
   if (missing.length === 0) {
     return {

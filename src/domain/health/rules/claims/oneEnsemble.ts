@@ -69,6 +69,13 @@ function describeSplit(gravest: Disagreement, all: readonly Disagreement[]): Rul
   const evidence = all.flatMap(({ kind, sides }) => sides.map((side) => describeSide(kind, side)));
   const shared = { evidence: evidence.join(' '), servers: memberAddresses(gravest.sides.flat()) };
   if (gravest.kind === 'lists') {
+    // A server shows the list from its snapshot until it has followed a leader, whatever its file says.
+    const mayBeStale =
+      gravest.sides.length === 2 &&
+      gravest.sides.some((side) => side.every((server) => roleOf(server) === 'leader'));
+    const restartLeader = l10n.t(
+      'Compare the servers’ server.N lines. If they agree, restart the leader while the others hold a quorum: it can show an old list from its snapshot.',
+    );
     return {
       ...shared,
       severity: 'warning',
@@ -76,6 +83,7 @@ function describeSplit(gravest: Disagreement, all: readonly Disagreement[]): Rul
       shortTitle: l10n.t('Member lists differ'),
       cause: l10n.t("A membership change may be unfinished. The leader's list decides who votes."),
       remedy: [
+        ...(mayBeStale ? [{ text: restartLeader }] : []),
         {
           text: l10n.t(
             'Make the files agree. Restart one server at a time, and only while the others hold a quorum.',

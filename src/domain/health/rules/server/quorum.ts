@@ -156,7 +156,10 @@ export function recoverySteps(members: readonly MemberSample[]): RemedyStep[] {
   const hung = members.filter((one) => failsWith(one, 'timeout'));
   const down = members.filter((one) => !isRunning(one) && !hung.includes(one));
   const outside = members.filter((one) => ['notServing', 'read-only'].includes(roleOf(one)));
-  const start = l10n.t('Start {0}, or check the host and the network.', nameServers(down));
+  const start = l10n.t(
+    'Start {0}. If ZooKeeper is running there, check clientPort, clientPortAddress and the network.',
+    nameServers(down),
+  );
   const wake = l10n.t(
     'Check whether ZooKeeper is suspended or stuck on {0}, and restart it if it stays that way.',
     nameServers(hung),

@@ -101,6 +101,18 @@ describe('a log alone', () => {
     expect(report.findings[0]?.cause).toContain('heap is full');
   });
 
+  it('takes no cause for a crash loop from a run before the last two', () => {
+    const report = explain(
+      serverLog(...run(120), `110 ${OUT_OF_MEMORY}`, ...[90, 60, 30].flatMap(run)),
+    );
+    expect(report.findings).toMatchObject([{ rule: 'crash-loop', cause: undefined }]);
+  });
+
+  it('does not advise stopping the server whose port a copied myid selects', () => {
+    const failed = serverLog(start(60), '50 ERROR BindException: Address already in use');
+    expect(explain(failed).findings[0]?.remedy[0]?.text).toMatch(/leave it running.*myid/);
+  });
+
   it('counts one start for a standalone server, which reads its configuration twice', () => {
     const runs = [90, 60, 30].flatMap((ago) => [
       ...[start(ago), `${ago} WARN No quorum defined in config, running in standalone mode`],
@@ -225,6 +237,20 @@ describe('with a connection', () => {
       `${ago} ERROR myid file is missing`,
     ]);
     expect(problems(check(serverLog(...runs), [down]))).toEqual(['warning quorum-at-risk']);
+  });
+
+  it('forgets failed starts once the server works', () => {
+    const runs = [50, 40, 30, 20].flatMap((ago) => [
+      start(ago),
+      `${ago} ERROR myid file is missing`,
+    ]);
+    expect(problems(check(serverLog(...runs, ...run(10))))).toEqual([]);
+  });
+
+  it('names only the latest of several reasons for failing to start', () => {
+    const runs = [50, 40, 30].flatMap((ago) => [start(ago), `${ago} ${OUT_OF_MEMORY}`]);
+    const text = serverLog(...runs, start(10), '10 ERROR myid file is missing');
+    expect(problems(check(text, [down]))).toEqual(['warning quorum-at-risk']);
   });
 
   it.each([

@@ -67,7 +67,12 @@ describe('the quorum rules', () => {
         title: 'No quorum: only 1 of 3 voters running',
         isOutage: true,
         servers: ['s2', 's3'],
-        remedy: [{ text: 'Start servers 2, 3, or check the host and the network.' }, {}],
+        remedy: [
+          {
+            text: 'Start servers 2, 3. If ZooKeeper is running there, check clientPort, clientPortAddress and the network.',
+          },
+          {},
+        ],
       },
     ]);
   });

@@ -9,7 +9,7 @@ const OLD = { ...silent(9, 'refused'), address: 'old:2181', id: undefined, isVot
 describe('a replaced host that is still in the connect string', () => {
   it('is not among the voters to start', () => {
     const judged = judgeClaims({ samples: watch(server(1), silent(2, 'refused'), server(3), OLD) });
-    expect(JSON.stringify(judged['all-present'].outcomes)).toContain('Start server 2, or');
+    expect(JSON.stringify(judged['all-present'].outcomes)).toContain('Start server 2. If');
     expect(JSON.stringify(judged.serving.outcomes)).toContain(
       'No member has the address old:2181.',
     );

@@ -66,6 +66,12 @@ describe('the finding about a split', () => {
       steps: starting('Make the files agree'),
     });
   });
+
+  it('allows for files that agree if only the leader’s list differs', () => {
+    expect(findingOf('one-ensemble', only(1, { session: { list: OBSERVED } })).steps).toEqual(
+      starting('Compare the servers’ server.N lines. If they agree, restart the leader', 'Make'),
+    );
+  });
 });
 
 describe('the finding about missing members', () => {
@@ -79,8 +85,12 @@ describe('the finding about missing members', () => {
       {
         claim: 'all-present',
         shortTitle: 'Server 2 is out',
-        evidence: 'Refused. One more failure stops the ensemble, so don’t restart a working voter.',
-        steps: ['Start server 2, or check the host and the network.', 'Read the log of server 2.'],
+        evidence:
+          'Refused. Unless only the client port is affected, one more failure stops the ensemble, so don’t restart a working voter.',
+        steps: [
+          'Start server 2. If ZooKeeper is running there, check clientPort, clientPortAddress and the network.',
+          'Read the log of server 2.',
+        ],
       },
     ],
     [
@@ -98,7 +108,7 @@ describe('the finding about missing members', () => {
       { members: 5 },
       {
         shortTitle: '2 voters are out',
-        steps: starting('Start server 2,', 'Compare the servers’', 'Read the log of servers 2, 3'),
+        steps: starting('Start server 2', 'Compare the servers’', 'Read the log of servers 2, 3'),
       },
     ],
     [
@@ -118,7 +128,7 @@ describe('the finding about missing members', () => {
       {
         servers: ['s3', 's4'],
         evidence:
-          'Refused. One more failure stops the ensemble, so don’t restart a working voter. Observer not serving: server 4. Refused. Observers do not vote.',
+          'Refused. Unless only the client port is affected, one more failure stops the ensemble, so don’t restart a working voter. Observer not serving: server 4. Refused. Observers do not vote.',
       },
     ],
     [
