@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../src/base/l10n';
 import { parseFieldPath } from '../../src/domain/capacity/plan/paths';
 import type { ReportContent } from '../../src/domain/capacity/report/report';
 import type {

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { useRef, useState } from 'preact/hooks';
+import * as l10n from '../../src/base/l10n';
 import type { InputChange } from '../../src/domain/capacity/plan/edit';
 import { parseFieldPath } from '../../src/domain/capacity/plan/paths';
 import {

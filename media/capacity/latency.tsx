@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { useMemo } from 'preact/hooks';
+import * as l10n from '../../src/base/l10n';
 import type { ReportLatency } from '../../src/domain/capacity/report/types';
 import type { LineChartData } from '../shared/chartGeometry';
 import { Button, Disclosure } from '../shared/components';

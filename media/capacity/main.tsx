@@ -1,8 +1,8 @@
 import '../shared/language';
-import * as l10n from '@vscode/l10n';
+import { render } from 'preact';
 import '../shared/page.css';
 import './report.css';
-import { render } from 'preact';
+import * as l10n from '../../src/base/l10n';
 import { changeInputs, type InputChange } from '../../src/domain/capacity/plan/edit';
 import { listEditableInputs } from '../../src/domain/capacity/report/inputs/editableInputs';
 import { buildReport } from '../../src/domain/capacity/report/report';

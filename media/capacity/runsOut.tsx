@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../src/base/l10n';
 import { MAX_HEADROOM } from '../../src/domain/capacity/plan/headroom';
 import type { ReportRunsOut } from '../../src/domain/capacity/report/types';
 

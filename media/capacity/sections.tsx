@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../src/base/l10n';
 import type { ReportGroup, ReportPlan } from '../../src/domain/capacity/report/types';
 import { Bar, Button, Disclosure, Table } from '../shared/components';
 import { post } from './api';
@@ -82,7 +82,7 @@ const Results = ({ title, results }: ReportGroup) => (
           title: l10n.t('Why'),
           kind: 'text',
           cell: ({ because, accuracy }) => (
-            <span class="note">{accuracy ? `${because} (${accuracy})` : because}</span>
+            <span class="note">{accuracy ? l10n.t('{0} ({1})', because, accuracy) : because}</span>
           ),
         },
       ]}

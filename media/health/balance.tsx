@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { useEffect } from 'preact/hooks';
+import * as l10n from '../../src/base/l10n';
+import { sentences } from '../../src/domain/common/joinText';
 import type {
   BalanceRequest,
   BalanceState,
@@ -154,7 +155,7 @@ function Top({ clients, paths, watches, hasOwners, notes }: TopTables) {
       )}
       {tabulate(watches ?? [], l10n.t('Session'), l10n.t('Data watches'))}
       {watches?.length === 0 && <p class="note">{l10n.t('No other client has a data watch.')}</p>}
-      <p class="note">{notes.join(' ')}</p>
+      <p class="note">{sentences(notes)}</p>
     </>
   );
 }

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { useEffect, useMemo } from 'preact/hooks';
+import * as l10n from '../../src/base/l10n';
 import { fullText } from '../../src/domain/common/numbers';
 import { unpackRows, chartValueAt } from '../../src/domain/health/charts/rows';
 import type { ChartHistoryUpdate } from '../../src/protocol/limits';

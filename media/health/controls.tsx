@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
+import * as l10n from '../../src/base/l10n';
 import type { ZnodeLink } from '../../src/protocol/balance';
 import type { TextTable } from '../../src/protocol/charts';
 import type { Cell, FromHealthPage } from '../../src/protocol/health';

@@ -1,6 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import { useState } from 'preact/hooks';
+import * as l10n from '../../src/base/l10n';
 import { groupBy } from '../../src/domain/common/groupBy';
+import { sentences } from '../../src/domain/common/joinText';
 import type { Finding, RemedyStep } from '../../src/domain/findings/finding';
 import { describeSeverity } from '../../src/domain/findings/reportText';
 import { displayName } from '../../src/domain/znodes/displayName';
@@ -62,9 +63,7 @@ function Row({ group, hasLead }: { readonly group: Group; readonly hasLead: bool
       count={group.length}
       action={<NextStep {...first} />}
     >
-      <p>
-        {cause.slice(lead.length)} {hasOneEvidence && evidence}
-      </p>
+      <p>{sentences(cause.slice(lead.length), hasOneEvidence && evidence)}</p>
       {group.map((finding) => (
         <div class="finding">
           {group.length > 1 && <p>{finding.title}</p>}

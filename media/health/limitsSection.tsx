@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { useMemo, useState } from 'preact/hooks';
+import * as l10n from '../../src/base/l10n';
 import { valueText } from '../../src/domain/common/numbers';
 import { formatDate } from '../../src/domain/common/time';
 import { joinBasis, limitColumns } from '../../src/domain/health/limits/limitText';
@@ -96,7 +96,8 @@ export function UnknownLimit({ name, title, used, note, chart }: LimitRow) {
   const { scan } = useHealth().status;
   return (
     <li data-limit={name}>
-      {title}: {used.basis !== '' && joinBasis(used)} <span class="note">{note}</span>{' '}
+      {l10n.t('{0}: {1}', title, used.basis === '' ? '' : `${joinBasis(used)} `)}
+      <span class="note">{note}</span>{' '}
       {name === 'throughput' && (
         <ActionButton look="link" message={{ type: 'loadTest' }}>
           {l10n.t('Load Test…')}

@@ -1,6 +1,6 @@
 import '../shared/language';
-import * as l10n from '@vscode/l10n';
 import { render } from 'preact';
+import * as l10n from '../../src/base/l10n';
 import { formatTime } from '../../src/domain/common/time';
 import { describeClaimStatus, groupClaims } from '../../src/domain/findings/reportText';
 import { type ChartRow, trimRows, unpackRows } from '../../src/domain/health/charts/rows';
@@ -238,7 +238,8 @@ function ClaimsSection() {
       <ul class="plain">
         {groupClaims(claims).map(({ title, status, evidence, nextStep }) => (
           <li key={title}>
-            <ToneSymbol tone={TONES[status]} label={describeClaimStatus(status)} /> {title}:{' '}
+            <ToneSymbol tone={TONES[status]} label={describeClaimStatus(status)} />{' '}
+            {l10n.t('{0}: {1}', title, '')}
             <span class="note">{evidence}</span> {nextStep}
           </li>
         ))}
@@ -257,7 +258,8 @@ function NotCheckedSection() {
       <ul class="plain">
         {status.notChecked.map(({ subjects, reason, setting }) => (
           <li key={reason}>
-            {subjects.join(' · ')}: <span class="note">{reason}</span>{' '}
+            {l10n.t('{0}: {1}', subjects.join(' · '), '')}
+            <span class="note">{reason}</span>{' '}
             {setting && <Copyable text={setting.line} label={l10n.t('Copy for {0}', setting.to)} />}
           </li>
         ))}

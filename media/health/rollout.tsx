@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import type { ComponentChildren } from 'preact';
+import * as l10n from '../../src/base/l10n';
+import { sentences } from '../../src/domain/common/joinText';
 import type { RolloutRow } from '../../src/domain/operations/rollout/progress';
 import type { FromHealthPage } from '../../src/protocol/health';
 import type { RolloutInstruction, RolloutRequest, RolloutView } from '../../src/protocol/rollout';
@@ -163,7 +164,7 @@ function Instruction({ title, preparation, lines, command }: RolloutInstruction)
   return (
     <div class="restart" data-tone="info">
       <h2 aria-live="polite">{title}</h2>
-      {preparation.length > 0 && <p>{preparation.join(' ')}</p>}
+      {preparation.length > 0 && <p>{sentences(preparation)}</p>}
       {lines && (
         <p>
           <Copyable text={lines} label={l10n.t('Copy')} />

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { useEffect, useState } from 'preact/hooks';
+import * as l10n from '../../src/base/l10n';
 import { formatCount } from '../../src/domain/common/numbers';
 import type { SessionRow, SessionTable } from '../../src/protocol/health';
 import { Button, Disclosure, Table } from '../shared/components';

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { useEffect, useState } from 'preact/hooks';
+import * as l10n from '../../src/base/l10n';
 import { Button } from '../shared/components';
 import { useRing } from './context';
 import { LabeledControl, NumberInput, useHostValue } from './inputs';

@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { useState } from 'preact/hooks';
+import * as l10n from '../../src/base/l10n';
+import { commaList, sentences } from '../../src/domain/common/joinText';
 import { formatCount } from '../../src/domain/common/numbers';
 import { formatRatio, sharePercent } from '../../src/domain/rings/placement/loadLevel';
 import type { Strategy } from '../../src/domain/rings/placement/strategies';
@@ -45,7 +46,7 @@ function Strategies({ comparison }: { readonly comparison: RingComparison }) {
       .filter(([, value]) => value !== '' && value !== false)
       .map(([name, value]) => `${name} ${String(value)}`);
     const last = problem ?? l10n.t('O({0}) lookup', lookupCost);
-    const notes = [program, chosen.join(', '), id === current ? l10n.t('selected') : use, last];
+    const notes = [program, commaList(chosen), id === current ? l10n.t('selected') : use, last];
     return (
       <>
         <div class="title">{title}</div>
@@ -63,10 +64,12 @@ function Strategies({ comparison }: { readonly comparison: RingComparison }) {
   return (
     <>
       <p class="note">
-        {keys > 0
-          ? l10n.t('{0} keys each.', formatCount(keys))
-          : l10n.t('Shares of the hash space. Add keys to compare key counts.')}{' '}
-        {l10n.t('A server of median weight joins; {0} leaves.', leaver)}
+        {sentences(
+          keys > 0
+            ? l10n.t('{0} keys each.', formatCount(keys))
+            : l10n.t('Shares of the hash space. Add keys to compare key counts.'),
+          l10n.t('A server of median weight joins; {0} leaves.', leaver),
+        )}
       </p>
       <Table
         class="strategies"

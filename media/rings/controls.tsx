@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { groups } from 'd3';
+import * as l10n from '../../src/base/l10n';
 import { MAX_REPLICAS } from '../../src/domain/rings/ringFields';
 import { Button } from '../shared/components';
 import { openSections } from '../shared/host';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../src/base/l10n';
 import { formatTime } from '../../src/domain/common/time';
 import { sharePercent } from '../../src/domain/rings/placement/loadLevel';
 import type { RingEvent } from '../../src/protocol/ring';

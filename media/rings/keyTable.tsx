@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { useEffect, useRef, useState } from 'preact/hooks';
+import * as l10n from '../../src/base/l10n';
 import { formatCount } from '../../src/domain/common/numbers';
 import { Button, type TableColumn } from '../shared/components';
 import { useRing } from './context';

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import * as l10n from '../../src/base/l10n';
 import { formatCount } from '../../src/domain/common/numbers';
 import type { RingKeySource } from '../../src/domain/rings/choices';
 import { describeKeyKind } from '../../src/domain/rings/placement/keyKinds';

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { useEffect } from 'preact/hooks';
+import * as l10n from '../../src/base/l10n';
 import { describeBalanceFix } from '../../src/domain/rings/placement/balanceFix';
 import { describeHotKeys } from '../../src/domain/rings/placement/traffic';
 import { isEmptyWhatIf, type WhatIf } from '../../src/domain/rings/placement/whatIf';

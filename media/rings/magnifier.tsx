@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { max, scaleLinear } from 'd3';
+import * as l10n from '../../src/base/l10n';
 import type { StripMark, Neighborhood } from '../../src/domain/rings/placement/neighborhood';
 import { useRing } from './context';
 import { spreadLabels } from './labels';

@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import * as l10n from '../../src/base/l10n';
+import { sentences } from '../../src/domain/common/joinText';
 import { describeRingState } from '../../src/domain/rings/descriptions';
 import { describeKeyKind } from '../../src/domain/rings/placement/keyKinds';
 import { formatRatio, sharePercent } from '../../src/domain/rings/placement/loadLevel';
@@ -144,7 +145,10 @@ function ResultSummary() {
       )}
       {after?.needless && (
         <p class="note">
-          {l10n.t('{0} is avoidable.', sharePercent(after.needless.share))} {after.needless.cure}{' '}
+          {sentences(
+            l10n.t('{0} is avoidable.', sharePercent(after.needless.share)),
+            after.needless.cure,
+          )}{' '}
           {isListed && hasPositionalIds && (
             <Button onClick={() => post({ type: 'keepIds' })}>{l10n.t('Keep IDs')}</Button>
           )}

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
+import * as l10n from '../../src/base/l10n';
 import { formatCount } from '../../src/domain/common/numbers';
 import type { RingView } from '../../src/protocol/ring';
 import { Probe, type ProbeTarget } from '../shared/probe';

@@ -1,4 +1,5 @@
 import { sumOf } from '../../src/domain/common/arithmetic';
+import { sentences } from '../../src/domain/common/joinText';
 import { sharePercent } from '../../src/domain/rings/placement/loadLevel';
 import { shorten } from '../../src/domain/znodes/displayName';
 import type { Arc } from './arcs';
@@ -113,7 +114,7 @@ export function drawSummary(
     text: fitName(text, parts, room, size),
   });
   const details = lines.flatMap((text) => wrapText(text, room));
-  const rest = details.splice(MAX_SUMMARY_LINES - 1).join(' ');
+  const rest = sentences(details.splice(MAX_SUMMARY_LINES - 1));
   const all = [
     line('detail', caption, 'small'),
     line('title', title, 'body'),

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../src/base/l10n';
 import { formatCount, percent } from '../../src/domain/common/numbers';
 import { isOverloaded } from '../../src/domain/rings/choices';
 import { describeServerState } from '../../src/domain/rings/descriptions';

@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { ascending, descending, max } from 'd3';
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import * as l10n from '../../src/base/l10n';
 import { formatCount } from '../../src/domain/common/numbers';
 import { describeLevel, sharePercent } from '../../src/domain/rings/placement/loadLevel';
 import { Bar, Button, type TableColumn } from '../shared/components';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../src/base/l10n';
 import type { RingTypedKey } from '../../src/protocol/ring';
 import type { Distribution, ServerShare } from './distribution';
 import { toCssColor } from './serverColors';

@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { max, sum } from 'd3';
+import * as l10n from '../../src/base/l10n';
+import { commaList } from '../../src/domain/common/joinText';
 import { formatCount } from '../../src/domain/common/numbers';
 import { isOverloaded } from '../../src/domain/rings/choices';
 import { describeLeader } from '../../src/domain/rings/descriptions';
@@ -74,7 +75,7 @@ export function summarizeKey(
     movesTo !== undefined && l10n.t('instead of {0}', find(owner)?.name ?? answer),
     fallback !== undefined &&
       ((choices.replicas ?? 1) > 1
-        ? l10n.t('Replicas: {0}', others.map(nameOf).join(', '))
+        ? l10n.t('Replicas: {0}', commaList(others.map(nameOf)))
         : l10n.t('Next in line: {0}', nameOf(fallback))),
   ].filter((line) => typeof line === 'string');
   const result = part?.server.label ?? (movesTo === undefined ? answer : l10n.t('nobody'));
@@ -106,7 +107,7 @@ export function summarizeServer(parts: Distribution, part: ServerShare): ChartSu
       title,
       figure: sharePercent(after),
       lines,
-      sentence: `${label}: ${l10n.t('takes no keys')}`,
+      sentence: l10n.t('{0}: {1}', label, l10n.t('takes no keys')),
     };
   }
   const verdict = describeLevel(level);

@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo } from 'preact/hooks';
+import * as l10n from '../../src/base/l10n';
 import { formatCount } from '../../src/domain/common/numbers';
 import { isProblems } from '../../src/domain/common/problem';
 import { tryMorePartitions } from '../../src/domain/rings/placement/addedPartitions';

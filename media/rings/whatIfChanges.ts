@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../src/base/l10n';
+import { commaList } from '../../src/domain/common/joinText';
 import { isProblems } from '../../src/domain/common/problem';
 import { nameOf } from '../../src/domain/rings/placement/members';
 import { parseServerText } from '../../src/domain/rings/placement/serverText';
@@ -111,7 +112,7 @@ export function createChips(whatIf: WhatIf, snapshot: RingSnapshot): Chip[] {
     ...(preset !== undefined || changed.length > 0
       ? [
           chip(
-            [title, ...changed].filter((text) => text !== '').join(', '),
+            commaList([title, ...changed].filter((text) => text !== '')),
             withoutPlacementChanges(whatIf),
           ),
         ]

@@ -1,7 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import { area, curveMonotoneX, extent, line, scaleLinear } from 'd3';
 import type { ComponentChildren, ComponentProps } from 'preact';
 import { useState } from 'preact/hooks';
+import * as l10n from '../../src/base/l10n';
 import { openSections } from './host';
 import './components.css';
 

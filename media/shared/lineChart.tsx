@@ -1,5 +1,7 @@
 import { area, bisectCenter, scaleLinear, scaleLog } from 'd3';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import * as l10n from '../../src/base/l10n';
+import { commaList } from '../../src/domain/common/joinText';
 import {
   type ChartAxis,
   type ChartLine,
@@ -43,9 +45,13 @@ export function LineChart({ data, crosshair }: LineChartProps) {
   const show = (index: number | undefined): string => {
     const stop = stops[index ?? -1];
     setAt(stop);
-    if (stop === undefined) return marks.map(({ text }) => text).join(', ');
+    if (stop === undefined) return commaList(marks.map(({ text }) => text));
     const values = lines.map((line) => `${line.name} ${readValue(line, stop, data.y)}`);
-    return `${formatAxisValue(stop, data.x.unit)}: ${[...values, ...listEvents(stop)].join(', ')}`;
+    return l10n.t(
+      '{0}: {1}',
+      formatAxisValue(stop, data.x.unit),
+      commaList([...values, ...listEvents(stop)]),
+    );
   };
   const latest = useRef({ stops, x, show });
   latest.current = { stops, x, show };

@@ -1,5 +1,5 @@
 import { debuglog } from 'node:util';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../base/l10n';
 import { findCommand } from './commandTable';
 import { parseCommandLine } from './parser';
 import { EXIT, UsageError } from './shared/command';

@@ -1,7 +1,8 @@
-import * as l10n from '@vscode/l10n';
-import { Argument, Command, CommanderError, Option } from 'commander';
+import { Argument, Command, CommanderError, Help, Option } from 'commander';
 import { version } from '../../package.json';
+import * as l10n from '../base/l10n';
 import { displayWidth, wrapLine } from '../domain/common/columns';
+import { commaList } from '../domain/common/joinText';
 import { COMMANDS, CONNECTING_TOPIC, listNextWords } from './commandTable';
 import { arrangeArguments } from './habits/argumentWords';
 import { readCommandWords } from './habits/commandWords';
@@ -116,6 +117,9 @@ function createProgram(writeOut: (text: string) => void): Command {
       minWidthToWrap: 20,
       boxWrap: (text, width) => text.replace(/.+/g, (line) => wrapLine(line, 0, width)),
       styleTitle: (title) => titles[title] ?? title,
+      // Commander puts a space after the first title, which a full-width colon does not need.
+      formatHelp: (command, helper) =>
+        Help.prototype.formatHelp.call(helper, command, helper).replace(/^(\S+：) /, '$1'),
       subcommandTerm: (command) => command.name(),
       optionTerm: ({ flags }) => flags.replace(' [', '[='),
       optionDescription: ({ description }) => description,
@@ -226,13 +230,13 @@ function createOption(name: string, spec: OptionSpec): Option {
 function describe(spec: ArgumentSpec | OptionSpec): string {
   const isFlag = 'type' in spec && spec.type === 'boolean';
   const text =
-    spec.choices && !isFlag ? l10n.t('{0}: {1}', spec.help, spec.choices.join(', ')) : spec.help;
+    spec.choices && !isFlag ? l10n.t('{0}: {1}', spec.help, commaList(spec.choices)) : spec.help;
   return 'default' in spec ? l10n.t('{0} (default: {1})', text, spec.default) : text;
 }
 
 function checkChoice(term: string, { choices }: ArgumentSpec | OptionSpec, text: string): void {
   if (choices && !choices.includes(text)) {
-    throw new UsageError(l10n.t('{0} takes one of: {1}', term, choices.join(', ')));
+    throw new UsageError(l10n.t('{0} takes one of: {1}', term, commaList(choices)));
   }
 }
 

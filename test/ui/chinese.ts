@@ -35,7 +35,7 @@ export const chinese = (scene: () => Scene) =>
     });
 
     longIt('shows the Sizes page in Chinese', async () => {
-      await workbench.contextMenu(await workbench.rowByPath('沙盒', 'config'), '子树', '显示大小');
+      await workbench.contextMenu(await workbench.rowByPath('沙盒', 'config'), '状态、大小和配额', '显示大小');
       await workbench.webview().getByRole('button', { name: '重新测量' }).waitFor();
       await checkLayout(workbench, 'sizes-zh');
       await workbench.closeEditors();
@@ -44,7 +44,7 @@ export const chinese = (scene: () => Scene) =>
     longIt('shows key movement on the ring page without text overflow', async () => {
       await workbench.expand(...SERVICE);
       const providers = await workbench.rowByPath(...SERVICE, 'providers');
-      await workbench.contextMenu(providers, '浏览', '显示哈希环');
+      await workbench.contextMenu(providers, '显示哈希环');
       const page = workbench.webview();
       await page.getByRole('button', { name: '仅预览' }).first().click();
       await page.getByText('的哈希空间会迁移').first().waitFor();

@@ -525,11 +525,14 @@ describe('manifest', () => {
   it('calls l10n.t only in the form that the string extractor recognizes', () => {
     const wrong = files.filter((file) => {
       const code = readFileSync(join(project, file), 'utf8');
-      return /\bl10n\.t\b(?!\(\s*['"])|= l10n;|import (?!\* as l10n )[^;]*'@vscode\/l10n'/.test(
-        code,
-      );
+      return /\bl10n\.t\b(?!\(\s*['"])|= l10n;|import (?!\* as l10n )[^;]*\/base\/l10n'/.test(code);
     });
     expect(wrong).toEqual([]);
+  });
+
+  it('translates through base/l10n.ts, which spaces Chinese', () => {
+    const users = imports.filter(({ to }) => to === '@vscode/l10n').map(({ from }) => from);
+    expect(users.toSorted()).toEqual(['src/base/l10n.ts', 'src/domain/common/language.ts']);
   });
 
   it('opens editors, views and questions only in files that check for a waiting user', () => {

@@ -30,7 +30,7 @@ function findProblems(english: Texts, translated: Texts): string[] {
 
 /** Literal translations that operators don't use. The glossary in l10n/ has the right terms. */
 const AVOIDED_TERMS =
-  /仲裁|法定人数|领导者|跟随者|观察者|实时集群|键入|放置算法|份额|写入时间|撤销|应用规划|容忍 \S+ 次|(?<![\w.%-])znode\b/;
+  /仲裁|法定人数|领导者|跟随者|观察者|实时集群|键入|放置算法|份额|写入时间|撤销|负载测试|应用规划|容忍 \S+ 次|(?<![\w.%-])znode\b/;
 
 /** Code, link targets and the names of VS Code's own commands, which keep their punctuation. */
 const VERBATIM = /```[^]*?```|`[^`]*`|\]\([^)]*\)|欢迎: /g;

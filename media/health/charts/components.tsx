@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { useState } from 'preact/hooks';
+import * as l10n from '../../../src/base/l10n';
 import type { Chart, Series } from '../../../src/protocol/charts';
 import type { LineChartData } from '../../shared/chartGeometry';
 import { type Colors, createPalette } from '../../shared/colors';

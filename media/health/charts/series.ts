@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { max } from 'd3';
+import * as l10n from '../../../src/base/l10n';
+import { sentences } from '../../../src/domain/common/joinText';
 import { fullText, valueText } from '../../../src/domain/common/numbers';
 import type { Band } from '../../../src/domain/health/charts/bands';
 import type { ChartMarker } from '../../../src/domain/health/charts/markers';
@@ -99,7 +100,12 @@ function listMarks(band: Band | undefined, unit: Chart['unit']): ChartMark[] {
   const { low, high, limit } = band;
   const text = (value: number): string => valueText(value, unit, 2);
   const range = low > 0 ? `${text(low)} – ${text(high)}` : text(high);
-  const planned = { kind: 'band', text: `${l10n.t('planned')} ${range}`, low, y: high } as const;
+  const planned = {
+    kind: 'band',
+    text: sentences(l10n.t('planned'), range),
+    low,
+    y: high,
+  } as const;
   if (limit === undefined) return [planned];
   return [
     planned,

@@ -1,6 +1,6 @@
 import '../../shared/language';
-import * as l10n from '@vscode/l10n';
 import { type ComponentProps, render } from 'preact';
+import * as l10n from '../../../src/base/l10n';
 import type { FindForm, FindQuery, FromFindPage, ToFindPage } from '../../../src/protocol/find';
 import { Button, ProgressBar } from '../../shared/components';
 import { connectHost } from '../../shared/host';

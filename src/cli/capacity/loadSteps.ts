@@ -1,5 +1,5 @@
 import { writeFile } from 'node:fs/promises';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { changeInputs } from '../../domain/capacity/plan/edit';
 import { short } from '../../domain/common/numbers';
 import { BYTES, formatQuantity } from '../../domain/common/quantity';

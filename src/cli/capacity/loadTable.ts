@@ -1,6 +1,6 @@
 // The rows that `zkw load` prints as it runs.
 
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { displayWidth } from '../../domain/common/columns';
 import { short } from '../../domain/common/numbers';
 import { KINDS, type LoadRates, type LoadReport } from '../../services/capacity/loadTest/generator';

@@ -1,10 +1,11 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { TARGETS } from '../../domain/capacity/config/common/file';
 import { parsePlan } from '../../domain/capacity/plan/document';
 import { describeLoadSource } from '../../domain/capacity/report/answer';
 import { describeNearest } from '../../domain/capacity/report/nearestText';
 import { planFacts } from '../../domain/capacity/report/plan';
 import { describeMissedGoals, formatPlan } from '../../domain/capacity/report/planText';
+import { commaList } from '../../domain/common/joinText';
 import { isProblems } from '../../domain/common/problem';
 import { defineCommand, EXIT, JSON_OPTION, type OptionValues, UsageError } from '../shared/command';
 import { printError, singleLine, write } from '../shared/output';
@@ -29,7 +30,7 @@ const options = {
     value: 'targets',
     help: l10n.t(
       'write the config files for the plan’s ensemble.runsOn, or a list of {0}; prints new, changed, unchanged or foreign and the path',
-      TARGETS.join(', '),
+      commaList(TARGETS),
     ),
   },
   ...JSON_OPTION,

@@ -1,12 +1,13 @@
 import { lstat, readFile, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { createRealPathResolver, escapesFolder } from '../../domain/capacity/config/common/inside';
 import { findPlanFolder } from '../../domain/capacity/config/planFolder';
 import type { PlanInput } from '../../domain/capacity/inputs/inputFields';
 import { MAX_DOCUMENT } from '../../domain/capacity/plan/document';
 import { explainInfeasiblePlan } from '../../domain/capacity/report/nearestText';
+import { sentences } from '../../domain/common/joinText';
 import type { Problem } from '../../domain/common/problem';
 import { decodeTextFile } from '../../domain/common/textFile';
 import { EXIT } from '../shared/command';
@@ -56,7 +57,7 @@ export function printProblems(path: string, problems: readonly Problem[], code: 
   // Print invalid input on one line, but give each reason for an infeasible plan its own line.
   if (code === EXIT.usage) {
     printError(
-      `${path}: ${problems.map((problem) => `${where(problem)}${problem.message}`).join(' ')}`,
+      `${path}: ${sentences(problems.map((problem) => `${where(problem)}${problem.message}`))}`,
     );
   } else for (const problem of problems) printError(`${path}: ${where(problem)}${problem.message}`);
   return code;

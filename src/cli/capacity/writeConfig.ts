@@ -1,7 +1,7 @@
 import { lstat, mkdir, readFile, realpath, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { type ConfigTarget, isTarget, TARGETS } from '../../domain/capacity/config/common/file';
 import { createRealPathResolver, escapesFolder } from '../../domain/capacity/config/common/inside';
@@ -15,6 +15,7 @@ import { findOtherPlan } from '../../domain/capacity/config/planFolder';
 import type { PlanInput } from '../../domain/capacity/inputs/inputFields';
 import { type PlanFacts, planFacts } from '../../domain/capacity/report/plan';
 import { describeMissedGoals } from '../../domain/capacity/report/planText';
+import { commaList, sentences } from '../../domain/common/joinText';
 import { isProblems } from '../../domain/common/problem';
 import { decodeTextFile, detectEncoding } from '../../domain/common/textFile';
 import { EXIT, UsageError } from '../shared/command';
@@ -43,7 +44,7 @@ const MAX_BYTES = 4 << 20;
 export function parseTargets(names: readonly string[]): ReadonlySet<ConfigTarget> {
   const targets = names.filter(isTarget);
   if (targets.length < names.length) {
-    throw new UsageError(l10n.t('--write takes a list of {0}', TARGETS.join(', ')));
+    throw new UsageError(l10n.t('--write takes a list of {0}', commaList(TARGETS)));
   }
   return new Set(targets);
 }
@@ -69,7 +70,7 @@ export async function writePlanFiles(
   if (isProblems(written)) {
     for (const { where, message } of written) {
       printError(
-        `${join(folder, where)}: ${message}${check ? '' : ` ${l10n.t('Nothing was written.')}`}`,
+        sentences(`${join(folder, where)}: ${message}`, !check && l10n.t('Nothing was written.')),
       );
     }
     return check ? EXIT.usage : EXIT.failed;
@@ -78,7 +79,7 @@ export async function writePlanFiles(
   const unused = chosen.hosts.filter((name) => !servers.some(({ host }) => host === name));
   if (servers.length > 0 && unused.length > 0) {
     throw new UsageError(
-      l10n.t('--servers names only new servers, and there is none left for {0}', unused.join(', ')),
+      l10n.t('--servers names only new servers, and there is none left for {0}', commaList(unused)),
     );
   }
   if (check) return printDifferences(changes, options);

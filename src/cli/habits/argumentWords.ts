@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
+import { sentences } from '../../domain/common/joinText';
 import { type CommandSpec, findDefaultConnection, UsageError } from '../shared/command';
 import type { NamedCommand } from './commandWords';
 import { ADDRESS, EXTRA_ARGUMENT_HABITS, lookUpHabits } from './habitTable';
@@ -78,12 +79,13 @@ async function isMisplaced(spec: CommandSpec, args: string[], index: number): Pr
 function readExtra(name: string, extra: string[], given: object, usage: string): string {
   const [word = '', ...others] = extra;
   for (const habit of lookUpHabits(EXTRA_ARGUMENT_HABITS, name)) {
-    if ('advice' in habit) throw new UsageError(`${l10n.t('Too many arguments.')} ${habit.advice}`);
+    if ('advice' in habit)
+      throw new UsageError(sentences(l10n.t('Too many arguments.'), habit.advice));
     if (!habit.value?.test(word) || others.length > 0) continue;
     if (habit.means.replace(/^--|=.*/g, '') in given) break;
     return habit.means.replace('{}', () => word);
   }
-  throw new UsageError(`${l10n.t('Too many arguments.')} ${l10n.t('Usage:')} ${usage}`);
+  throw new UsageError(sentences(l10n.t('Too many arguments.'), l10n.t('Usage:'), usage));
 }
 
 /** Reads `prod/app` as a saved connection and a path. After an address, the path is a chroot. */

@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
+import { sentences } from '../../domain/common/joinText';
 import { type CommandEntry, findCommand, listNextWords } from '../commandTable';
 import { UsageError } from '../shared/command';
 import {
@@ -45,7 +46,7 @@ export function readCommandWords(argv: readonly string[]): NamedCommand | undefi
     habit && 'advice' in habit
       ? habit.advice.replace('<word>', first === '4lw' ? 'srvr' : first)
       : suggestSpelling(word, listNextWords(family));
-  throw new UsageError(`${l10n.t('Unknown command "{0}".', word)} ${advice}`.trim());
+  throw new UsageError(sentences(l10n.t('Unknown command "{0}".', word), advice).trim());
 }
 
 /** Splits off what other tools take before the command, as in `zkCli.sh -server host ls /`. */

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 
 /*
  * What people type out of habit from zkCli.sh, the four-letter words, the shell, kubectl and

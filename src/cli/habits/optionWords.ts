@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
+import { sentences } from '../../domain/common/joinText';
 import { type CommandSpec, UsageError } from '../shared/command';
 import type { NamedCommand } from './commandWords';
 import { listOptionHabits, SERVER_HABIT } from './habitTable';
@@ -141,4 +142,4 @@ function explainUnknown(spec: CommandSpec, flag: string): UsageError {
 }
 
 const unknownOption = (flag: string, advice: string): UsageError =>
-  new UsageError(`${l10n.t('Unknown option {0}.', flag)} ${advice}`.trim());
+  new UsageError(sentences(l10n.t('Unknown option {0}.', flag), advice).trim());

@@ -1,9 +1,10 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
+import { commaList } from '../../domain/common/joinText';
 
 /** Returns a question that suggests the names which `word` is a typo of, or '' if there are none. */
 export function suggestSpelling(word: string, names: readonly string[], prefix = ''): string {
   const similar = names.filter((name) => isTypo(word, name)).map((name) => prefix + name);
-  return similar.length > 0 ? l10n.t('Did you mean {0}?', similar.join(', ')) : '';
+  return similar.length > 0 ? l10n.t('Did you mean {0}?', commaList(similar)) : '';
 }
 
 /** A typo is one slip: two letters are swapped, or one is added, left out or replaced. */

@@ -1,11 +1,12 @@
 import { createReadStream } from 'node:fs';
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import type { PlanInput } from '../../domain/capacity/inputs/inputFields';
 import { parsePlan } from '../../domain/capacity/plan/document';
 import { evaluate } from '../../domain/capacity/plan/evaluate';
 import { wrapLine } from '../../domain/common/columns';
+import { sentences } from '../../domain/common/joinText';
 import { isProblems } from '../../domain/common/problem';
 import { parseQuantity, SECONDS } from '../../domain/common/quantity';
 import type { RemedyStep, Report } from '../../domain/findings/finding';
@@ -457,7 +458,7 @@ function formatLimits(limits: readonly Limit[], origin: string): string {
   const gaps = limits.filter(isUnknownLimit);
   return [
     `${headline}\n`,
-    wrap(`${detail} ${origin}`),
+    wrap(sentences(detail, origin)),
     formatTable([limitColumns(), ...rows]).replace(/^(?=.)/gm, '  '),
     ...gaps.map(({ title, note }) => wrap(l10n.t('{0}: {1}', title, note))),
   ].join('');

@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
+import * as l10n from '../../base/l10n';
+import { commaList, sentences } from '../../domain/common/joinText';
 import type { RemedyStep } from '../../domain/findings/finding';
 import { parseServerCommand } from '../../services/health/check/serverCommand';
 import {
@@ -49,9 +50,9 @@ export function parseLogOptions(
   const confirm = async (hosts: readonly string[]): Promise<readonly string[]> => {
     const given = values.on?.split(',') ?? [];
     const others = hosts.filter((host) => !given.includes(host));
-    const question = l10n.t('Run the command for {0} too?', others.join(', '));
+    const question = l10n.t('Run the command for {0} too?', commaList(others));
     if (others.length === 0 || (await askYesNo(question))) return hosts;
-    printError(`${question} ${l10n.t('If so, add {0}', `--on ${hosts.join()}`)}`);
+    printError(sentences(question, l10n.t('If so, add {0}', `--on ${hosts.join()}`)));
     return given;
   };
   return async (members) => {

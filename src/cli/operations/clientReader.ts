@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { parseQuantity, SECONDS } from '../../domain/common/quantity';
 import { ClientReader } from '../../services/operations/balance/clientReader';
 import type { ZkClient } from '../../zk/api/client';

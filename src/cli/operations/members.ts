@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
+import { commaList } from '../../domain/common/joinText';
 import { formatServerLine } from '../../domain/common/serverLine';
 import {
   describeMemberChange,
@@ -171,7 +172,7 @@ async function change(
   if (leaving.length > 0 && !values['clients-moved']) {
     questions['--clients-moved'] = l10n.t(
       'Servers to remove: {0}. Does every client’s connect string name servers that stay?',
-      leaving.join(', '),
+      commaList(leaving),
     );
   }
   // `--on` lists the hosts that the command may run for. Hosts that the user typed are allowed too.

@@ -1,5 +1,6 @@
 import { createInterface } from 'node:readline';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
+import { commaList } from '../../domain/common/joinText';
 import { isProblems, joinMessages } from '../../domain/common/problem';
 import { modelEnsemble } from '../../domain/health/monitoring/ensembleModel';
 import { type Command, parsePrefix } from '../../domain/operations/balance/closeCommand';
@@ -165,7 +166,7 @@ function parseSettings({ by, include, batch, for: duration }: Values): Rebalance
   const included = (include?.split(',') ?? []).map((text): Includable => {
     const kind = INCLUDABLE.find((candidate) => candidate === text.trim());
     if (kind) return kind;
-    throw new UsageError(l10n.t('{0} takes one of: {1}', '--include', INCLUDABLE.join(', ')));
+    throw new UsageError(l10n.t('{0} takes one of: {1}', '--include', commaList(INCLUDABLE)));
   });
   if (batch !== undefined && !/^(?:[1-9]\d?|100)$/.test(batch)) {
     throw new UsageError(l10n.t('--batch takes a number from 1 to 100'));

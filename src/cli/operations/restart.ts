@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { defineCommand, EXIT, type OptionTable } from '../shared/command';
 import { CONFIRM_OPTION } from '../shared/confirmation';
 import { CONNECTION } from '../shared/ensemble';

@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
+import * as l10n from '../../base/l10n';
+import { commaList, sentences } from '../../domain/common/joinText';
 import { parseQuantity, SECONDS } from '../../domain/common/quantity';
 import { modelEnsemble } from '../../domain/health/monitoring/ensembleModel';
 import type { RolloutPreview } from '../../domain/operations/rollout/progress';
@@ -146,7 +147,7 @@ export async function runRolloutCommand(
   const others = listTouchedHosts(preview).filter((host) => !named.includes(host));
   const questions = { ...job.questions };
   if (values.run !== undefined && others.length > 0)
-    questions[`--on ${others.join()}`] = l10n.t('Run the command for {0} too?', others.join(', '));
+    questions[`--on ${others.join()}`] = l10n.t('Run the command for {0} too?', commaList(others));
   await requireAnswers(questions, preview, values);
   const confirmed = preview.rows.filter(({ host }) => [...named, ...others].includes(host));
   const outcome = await act(
@@ -270,7 +271,7 @@ async function requireAnswers(
     open.push(['--allow-outage', l10n.t('Accept an outage?')]);
   const flags = open.map(([flag]) => flag).join(' ');
   throw new UsageError(
-    [...open.map(([, question]) => question), l10n.t('If so, add {0}', flags)].join(' '),
+    sentences(...open.map(([, question]) => question), l10n.t('If so, add {0}', flags)),
   );
 }
 
@@ -285,7 +286,7 @@ function chooseDriver(
       isManual: true,
       act(action) {
         const { step, host, change } = action;
-        const what = `${describeStep(step, isResize)} (${host})`;
+        const what = l10n.t('{0} ({1})', describeStep(step, isResize), host);
         printError(
           l10n.t('your turn: {0}. Waiting for the servers to show it; Ctrl+C stops', what),
         );
@@ -309,7 +310,7 @@ async function act(options: RolloutOptions, driver: RolloutDriver, values: Rollo
   const askConsent = async (risk: RolloutRisk, text: string) => {
     if (values[`allow-${risk}`]) return true;
     if (await askYesNo(l10n.t('{0} Go ahead?', text))) return true;
-    throw new UsageError(`${text} ${l10n.t('To go ahead, add {0}.', `--allow-${risk}`)}`);
+    throw new UsageError(sentences(text, l10n.t('To go ahead, add {0}.', `--allow-${risk}`)));
   };
   const onProgress = createProgressPrinter(driver);
   try {

@@ -1,5 +1,5 @@
 import { open } from 'node:fs/promises';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { formatCount } from '../../domain/common/numbers';
 import { toUtf8Stream } from '../../domain/common/textFile';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { formatCount } from '../../domain/common/numbers';
 import { fairShares } from '../../domain/rings/placement/balance';
 import { describeBalanceFix, findBalanceFix } from '../../domain/rings/placement/balanceFix';

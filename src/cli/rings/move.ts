@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { escapeMarkdown } from '../../domain/common/escape';
 import { fixedPercent } from '../../domain/common/numbers';
 import { describeRingState } from '../../domain/rings/descriptions';

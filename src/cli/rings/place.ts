@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { describeRefusedKey } from '../../domain/rings/placement/keyKinds';
 import { nameIn } from '../../domain/rings/placement/members';
 import type { Placement } from '../../domain/rings/placement/placement';

@@ -1,6 +1,6 @@
 import { open, stat } from 'node:fs/promises';
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { isProblems, joinMessages, type Problem } from '../../domain/common/problem';
 import { decodeTextFile, decodeTextFileLeniently } from '../../domain/common/textFile';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { presets } from '../../domain/rings/placement/presets';
 import { defineCommand, EXIT, JSON_OPTION } from '../shared/command';
 import { write } from '../shared/output';

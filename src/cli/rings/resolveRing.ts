@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
+import { commaList, sentences } from '../../domain/common/joinText';
 import { isProblems } from '../../domain/common/problem';
 import type { RingChoices } from '../../domain/rings/choices';
 import { describeRingState } from '../../domain/rings/descriptions';
@@ -72,7 +73,7 @@ export async function resolveRing(values: RingValues, poolName?: string): Promis
   const choices = applyArguments(origin.saved ?? { options: {} }, facts, values);
   const state = decideRingState(facts, choices);
   if (state.kind === 'none') {
-    const reason = [state.reason, ...state.caveats].join(' ');
+    const reason = sentences(state.reason, ...state.caveats);
     throw new CodedError({ code: 'noRing' }, l10n.t('{0} has no ring: {1}', place, reason));
   }
   const { members = [] } = facts;
@@ -115,7 +116,7 @@ function applyArguments(
 ): Choices {
   const usable = listPresets(facts).map(({ id }) => id);
   if (preset !== undefined && !usable.includes(preset)) {
-    throw new UsageError(l10n.t('{0} takes one of: {1}', '--preset', usable.join(', ')));
+    throw new UsageError(l10n.t('{0} takes one of: {1}', '--preset', commaList(usable)));
   }
   const choices = preset === undefined || preset === saved.preset ? saved : { preset, options: {} };
   const given = parsePresetOptions(requirePreset(resolvePreset(choices, facts)), set);

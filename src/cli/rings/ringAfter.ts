@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { isProblems, type Result } from '../../domain/common/problem';
 import { MAX_PARTITIONS } from '../../domain/rings/discovery/kafkaRing';
 import { createPlacement } from '../../domain/rings/placement/createPlacement';

@@ -1,9 +1,10 @@
-/** Reads the sources of a ring that `zkw` shares with the ring's page: znodes and ring files. */
 import { dirname, join, resolve, sep } from 'node:path';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { silentLogger } from '../../base/logger';
 import { UserError } from '../../base/userError';
 import { listNames } from '../../domain/applications/common/text';
+/** Reads the sources of a ring that `zkw` shares with the ring's page: znodes and ring files. */
+import { sentences } from '../../domain/common/joinText';
 import type { RingChoices, RingMembers } from '../../domain/rings/choices';
 import { findRings, type RingLocation, selectRing } from '../../domain/rings/discovery/findRings';
 import { describeSkipped } from '../../domain/rings/discovery/parse';
@@ -78,7 +79,7 @@ export async function readRegistryFacts(
 /** Reads a ring file. Any problem is a `UserError`, since an ignored setting could change the answer. */
 export async function loadRingChoices(file: string): Promise<RingChoices> {
   const { choices, problems } = readRingFile(await readText(file));
-  if (!choices || problems.length > 0) throw new UserError(`${file}: ${problems.join(' ')}`);
+  if (!choices || problems.length > 0) throw new UserError(`${file}: ${sentences(problems)}`);
   return choices;
 }
 

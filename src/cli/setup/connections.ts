@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
+import { commaList } from '../../domain/common/joinText';
 import { gatewayOf } from '../../domain/znodes/connection/addressMap';
 import type { ConnectionProfile } from '../../domain/znodes/connection/connection';
 import { needsApproval } from '../../domain/znodes/connection/workspaceRules';
@@ -54,5 +55,5 @@ function describe(saved: ConnectionProfile): string {
     needsApproval(saved) && l10n.t('not approved'),
     !saved.keepUndo && l10n.t('undo off'),
   ];
-  return notes.filter(Boolean).join(', ');
+  return commaList(notes.filter((note): note is string => Boolean(note)));
 }

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { isoTime } from '../../domain/common/isoTime';
 import { formatZxid } from '../../domain/znodes/format';

@@ -1,5 +1,6 @@
 import { hostname } from 'node:os';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
+import { commaList, sentences } from '../../domain/common/joinText';
 import { isLoopbackHost } from '../../domain/znodes/connection/identity';
 import { findLoadRefusal } from '../../domain/znodes/connection/loadRefusal';
 import type { Protection } from '../../domain/znodes/connection/protection';
@@ -107,8 +108,11 @@ async function enforceFlags(
   if (unsure.length === 0 || production) return production !== undefined;
   const ids = unsure.map(({ id }) => id).join(', ');
   const doubt = l10n.t('{0} may lead to the ensemble of {1}.', name, ids);
-  if (confirm !== name && !(await askYesNo(`${doubt} ${l10n.t('Is it a different ensemble?')}`))) {
-    throw new UsageError(`${doubt} ${l10n.t('If it does not, add --confirm {0}', name)}`);
+  if (
+    confirm !== name &&
+    !(await askYesNo(sentences(doubt, l10n.t('Is it a different ensemble?'))))
+  ) {
+    throw new UsageError(sentences(doubt, l10n.t('If it does not, add --confirm {0}', name)));
   }
   const known = openKnownEnsembles(await readSavedConnections());
   for (const other of unsure) {
@@ -156,7 +160,7 @@ export async function confirmLoad(
   if (names.length === 0) return;
   const question = l10n.t(
     'Put load on the ensemble of {0}? Its other clients will be slow and may lose their sessions.',
-    names.join(', '),
+    commaList(names),
   );
   if (confirmation.confirm === undefined && (await askYesNo(question))) return;
   throw new UsageError(

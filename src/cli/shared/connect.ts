@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { ROOT } from '../../domain/znodes/path';
 import type { ZkClient, ZkReader } from '../../zk/api/client';
 import type { ClientOptions } from '../../zk/api/clientOptions';

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import type { FolderProblem } from '../../domain/health/rules/folderRules';
 import { parsePointInTime, type PointInTime } from '../../sandbox/history/pointInTime';
 import type { LogPosition } from '../../sandbox/history/recordedTree';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { silentLogger } from '../../base/logger';
 import { isProblems, joinMessages } from '../../domain/common/problem';
 import {

@@ -1,6 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
+import { sentences } from '../../domain/common/joinText';
 import type { ConnectionProfile } from '../../domain/znodes/connection/connection';
 import { displayName } from '../../domain/znodes/displayName';
 import type { ConnectionState } from '../../zk/api/client';
@@ -43,12 +44,12 @@ export function explainConnectError(
   }
   if (failure) {
     const { reason, advice } = describeFailure(failure);
-    return toError(`${reason} ${adviseOnFailure(failure) ?? advice}`);
+    return toError(sentences(reason, adviseOnFailure(failure) ?? advice));
   }
   const advice = isRejected
     ? l10n.t('Check ZKW_AUTH, ZKW_SASL or your Kerberos ticket.')
     : l10n.t('Check the address and the connection settings.');
-  return toError(`${l10n.t('Cannot connect: {0}.', messageOf(cause))} ${advice}`);
+  return toError(sentences(l10n.t('Cannot connect: {0}.', messageOf(cause)), advice));
 }
 
 function adviseOnFailure({ kind }: ConnectFailure): string | undefined {
@@ -82,7 +83,7 @@ export function explainRequestError(cause: unknown, context: ErrorContext): unkn
   const describe = isWriteError(cause) ? describeWriteError : describeError;
   const subject = displayName(cause.path ?? context.name, 200);
   const reason = l10n.t('{0}: {1}.', subject, describe(cause, findUser(context)));
-  return new UserError(`${reason} ${adviseOnRequest(cause, context)}`.trimEnd(), { cause });
+  return new UserError(sentences(reason, adviseOnRequest(cause, context)).trimEnd(), { cause });
 }
 
 const WRITE_CODES = new Set(['RequestTooLarge', 'InvalidAcl', 'QuotaExceeded', 'NotReadOnly']);

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
+import * as l10n from '../../base/l10n';
 
 /** Node's message is matched because an error from a worker thread has lost its other fields. */
 const FILE_ERROR = /^(ENOENT|ENOTDIR|EACCES|EPERM): [^,]+, \w+ '(.*?)'(?: -> '.*')?$/s;

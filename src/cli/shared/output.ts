@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { displayWidth, padToWidth } from '../../domain/common/columns';
 import { escapeUnit } from '../../domain/common/escape';
 import { displayName } from '../../domain/znodes/displayName';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { displayWidth } from '../../domain/common/columns';
 import { formatCount } from '../../domain/common/numbers';
 

@@ -1,7 +1,7 @@
 import { openSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { ReadStream } from 'node:tty';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { singleLine } from './output';
 import { progress } from './progress';
 

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { isProblems, joinMessages } from '../../domain/common/problem';
 import { decodeTextFileLeniently } from '../../domain/common/textFile';

@@ -1,5 +1,5 @@
 import { homedir } from 'node:os';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import type { ConnectionProfile } from '../../domain/znodes/connection/connection';
 import { locateTls } from '../../domain/znodes/connection/connectionTls';

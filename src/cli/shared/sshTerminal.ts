@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
+import * as l10n from '../../base/l10n';
+import { sentences } from '../../domain/common/joinText';
 import { SshLoginStopped } from '../../zk/api/setupError';
 import { allowSshLogin, logInToSsh } from '../../zk/transport/ssh';
 import { CodedError } from './failure';
@@ -21,6 +22,6 @@ export async function logInOnTerminal(host: string, canPrompt: boolean): Promise
     if (!(cause instanceof SshLoginStopped))
       throw new CodedError({ code: 'cannotConnect' }, messageOf(cause), { cause });
     const advice = l10n.t('The login is not retried until you connect again.');
-    throw new CodedError({ code: 'authFailed' }, `${cause.message} ${advice}`, { cause });
+    throw new CodedError({ code: 'authFailed' }, sentences(cause.message, advice), { cause });
   }
 }

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { validateCopyPaths } from '../../services/znodes/subtree/copyPaths';
 import { canonicalAddress } from '../../zk/api/connectString';
 import { defineCommand, UsageError } from '../shared/command';

@@ -1,5 +1,5 @@
 import { fstatSync } from 'node:fs';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { parseWhole, TTL } from '../../domain/common/quantity';
 import { displayName } from '../../domain/znodes/displayName';
 import { baseName, parentPath, ROOT } from '../../domain/znodes/path';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { formatCount } from '../../domain/common/numbers';
 import type { ZPath } from '../../domain/znodes/path';

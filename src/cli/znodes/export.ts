@@ -1,6 +1,7 @@
 import { sep } from 'node:path';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
+import { sentences } from '../../domain/common/joinText';
 import { formatAcl } from '../../domain/znodes/aclText';
 import { ROOT, type ZPath } from '../../domain/znodes/path';
 import { writeFileAtomically } from '../../services/files/privateFile';
@@ -99,7 +100,7 @@ export const command = defineCommand({
       }
       if (unreadable === 0) return EXIT.ok;
       printError(
-        `${l10n.t('Skipped (unreadable): {0}.', unreadable)} ${adviseOnPermission(ensemble)}`,
+        sentences(l10n.t('Skipped (unreadable): {0}.', unreadable), adviseOnPermission(ensemble)),
       );
       reported.failure = { code: 'incomplete' };
       return EXIT.failed;

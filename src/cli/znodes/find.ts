@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { formatCount } from '../../domain/common/numbers';
 import { parseWhole, MILLISECONDS } from '../../domain/common/quantity';
 import { decodeName } from '../../domain/znodes/displayName';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { isoTime } from '../../domain/common/isoTime';
 import { formatCount } from '../../domain/common/numbers';
 import { formatAcl } from '../../domain/znodes/aclText';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { isoTime } from '../../domain/common/isoTime';
 import { decodeName } from '../../domain/znodes/displayName';
 import { formatSessionId } from '../../domain/znodes/format';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { displayName, summarizePaths } from '../../domain/znodes/displayName';
 import {
   draftReplacement,
@@ -71,7 +71,7 @@ export const command = defineCommand({
         const name = displayName(found.znode.path);
         printError(
           why
-            ? `${name}: ${why}`
+            ? l10n.t('{0}: {1}', name, why)
             : l10n.t('Some escaped matches in {0} will not be replaced.', name),
         );
         reported.failure = { code: 'incomplete' };

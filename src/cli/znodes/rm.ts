@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { displayName } from '../../domain/znodes/displayName';
 import { parentPath, type ZPath } from '../../domain/znodes/path';
@@ -78,7 +78,7 @@ export const command = defineCommand({
       for (const path of missing) {
         if (!values['ignore-missing']) throw explainMissing(path, paths.length);
         const advice = adviseOnPattern(path);
-        if (advice) printError(`${displayName(path)}: ${advice}`);
+        if (advice) printError(l10n.t('{0}: {1}', displayName(path), advice));
       }
       const top = levels[0]?.[0];
       if (top) requireVersion(top.path, top.version, version);

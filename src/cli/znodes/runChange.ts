@@ -1,9 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
+import * as l10n from '../../base/l10n';
 import { silentLogger } from '../../base/logger';
 import { UserError } from '../../base/userError';
+import { sentences } from '../../domain/common/joinText';
 import { compareInTree } from '../../domain/znodes/names';
 import { isWithin, SYSTEM, type ZPath } from '../../domain/znodes/path';
 import { describeAclOutcome } from '../../services/znodes/changes/aclOutcome';
@@ -320,7 +321,7 @@ async function commit<Outcome extends ChangeOutcome>(
   } catch (error) {
     if (!(error instanceof JournalError)) throw error;
     const remedy = l10n.t('Set XDG_STATE_HOME to a writable folder, or add --no-undo.');
-    throw new UserError(`${error.message} ${remedy}`, { cause: error });
+    throw new UserError(sentences(error.message, remedy), { cause: error });
   } finally {
     progress.stop();
     process.off('SIGINT', abort);

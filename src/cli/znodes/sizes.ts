@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { countZnodes } from '../../services/znodes/changes/changeText';
 import { readTreeInBatches } from '../../services/znodes/subtree/readTree';
 import { rankSubtrees } from '../../services/znodes/subtree/sizes';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { isoTime } from '../../domain/common/isoTime';
 import { formatStat } from '../../domain/znodes/format';
 import { statJson } from '../../services/znodes/results/znodeJson';

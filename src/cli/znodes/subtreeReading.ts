@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import type { ZPath } from '../../domain/znodes/path';
 import { countSubtree } from '../../services/znodes/subtree/countSubtree';
 import type { ZkReader } from '../../zk/api/client';

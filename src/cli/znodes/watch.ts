@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { Coalescer, within } from '../../base/async';
 import { DisposableStore } from '../../base/disposable';
+import * as l10n from '../../base/l10n';
 import { silentLogger } from '../../base/logger';
 import { isoTime } from '../../domain/common/isoTime';
 import { formatZxid, formatSessionId } from '../../domain/znodes/format';

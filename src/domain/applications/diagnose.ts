@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
+import { sentences } from '../common/joinText';
 import { formatCount } from '../common/numbers';
 import { withoutCredentials } from '../findings/credentials';
 import type { NotChecked, Report } from '../findings/finding';
@@ -14,7 +15,7 @@ import {
   type ZnodeSource,
 } from './common/applicationTree';
 import { distinct, listGroups } from './common/groups';
-import { listNames, sentences } from './common/text';
+import { listNames } from './common/text';
 import { findRoots, type SearchBudget } from './findRoots';
 
 /** Solr's is the slowest: a new shard leader waits 2.5 s for updates in flight, then syncs. */
@@ -103,5 +104,5 @@ function reportUnreadable(
     0,
     MAX_GAP_PATHS,
   );
-  return [{ system, rule: 'unreadable', subject, reason: reasons.join(' '), paths }];
+  return [{ system, rule: 'unreadable', subject, reason: sentences(reasons), paths }];
 }

@@ -1,6 +1,6 @@
 /** The applications that we know only by how they register their servers. */
 
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { type Result, isProblems, invalid } from '../common/problem';
 import { parseAddress, toAddress } from '../znodes/connection/address';
 import { baseName } from '../znodes/path';

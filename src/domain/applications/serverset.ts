@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { type Result, isProblems, invalid, joinMessages } from '../common/problem';
 import { toAddress } from '../znodes/connection/address';
 import type { Application } from './application';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 
 /** The unit of a value. `1` means a ratio or count, and `%` a fraction that is shown in percent. */
 export type Unit = '1' | '%' | 's/year' | 's' | '1/s' | 'h' | 'B' | 'B/s' | 'USD';

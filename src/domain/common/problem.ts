@@ -1,3 +1,5 @@
+import { sentences } from './joinText';
+
 /**
  * An expected failure: what is wrong, where (`servers[2].weight`, `options.hash`) and how to fix
  * it.
@@ -35,7 +37,7 @@ export function invalid(message: string): [Problem] {
 
 /** The messages of the problems, separated by spaces. */
 export function joinMessages(problems: readonly Problem[]): string {
-  return problems.map(({ message }) => message).join(' ');
+  return sentences(problems.map(({ message }) => message));
 }
 
 /**

@@ -3,7 +3,7 @@
  * writes UTF-16. Files that become znode values are never decoded.
  */
 
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { decodeLeniently, encodeUtf8, strictDecoder } from './textCoding';
 

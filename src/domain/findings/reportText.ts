@@ -1,6 +1,7 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { wrapLine } from '../common/columns';
 import { groupBy } from '../common/groupBy';
+import { sentences } from '../common/joinText';
 import { displayName } from '../znodes/displayName';
 import type { ZPath } from '../znodes/path';
 import { chooseNextStep, describeProblemCounts, describeVerdict, problemsOfReport } from './answer';
@@ -57,7 +58,7 @@ export function groupGaps(notChecked: readonly NotChecked[]): GapGroup[] {
   const rules = notChecked.filter(({ isClaim }) => !isClaim);
   return [...groupBy(rules, (gap) => gap.setting?.line ?? gap.reason).values()].map((gaps) => ({
     subjects: [...new Set(gaps.map(({ subject }) => subject))],
-    reason: [...new Set(gaps.map(({ reason }) => reason))].join(' '),
+    reason: sentences(...new Set(gaps.map(({ reason }) => reason))),
     setting: gaps[0].setting,
   }));
 }
@@ -136,8 +137,8 @@ export function formatSummary(
     ...(more > 0 ? [l10n.t('{0} more not shown.', more)] : []),
     l10n.t('Add --details for the full report.'),
   ];
-  const measured = evidence.length > 0 ? [evidence.join(' ')] : [];
-  const tail = [...measured, ...notes.slice(0, MAX_NOTES), closing.join(' ')].map(oneLine);
+  const measured = evidence.length > 0 ? [sentences(evidence)] : [];
+  const tail = [...measured, ...notes.slice(0, MAX_NOTES), sentences(closing)].map(oneLine);
   const blocks = [...answer, obstacles, tail];
   return joinBlocks(problems.length + obstacles.length > 0 ? blocks : [blocks.flat()]);
 }
@@ -172,7 +173,7 @@ export function describeClaimStatus(status: HealthClaim['status']): string {
 
 function formatClaims(claims: readonly HealthClaim[]): string[] {
   return groupClaims(claims).map(({ title, status, evidence, nextStep }) => {
-    const text = nextStep === undefined ? evidence : `${evidence} ${nextStep}`;
+    const text = nextStep === undefined ? evidence : sentences(evidence, nextStep);
     return wrap(l10n.t('{0}: {1}. {2}', title, describeClaimStatus(status), text));
   });
 }
@@ -233,10 +234,10 @@ const oneLine = (text: string): string => text.replace(/[\n\t]/g, ' ');
 const wrap = (text: string): string => wrapLine(INDENT + oneLine(text), 2 * INDENT.length, WIDTH);
 
 const explain = ({ evidence, cause }: Finding): string =>
-  cause === undefined ? evidence : `${evidence} ${cause}`;
+  cause === undefined ? evidence : sentences(evidence, cause);
 
 const describeStep = ({ text, destroys }: RemedyStep): string =>
-  destroys === undefined ? text : `${text} ${destroys}`;
+  destroys === undefined ? text : sentences(text, destroys);
 
 const describeSetting = ({ line, to }: NonNullable<NotChecked['setting']>): string =>
   l10n.t('Add to {0}: {1}', to, line);

@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
+import { sentences } from '../common/joinText';
 import type { Finding, HealthClaim, Report } from './finding';
 import { mergeReports, reportGaps } from './report';
 
@@ -12,7 +13,7 @@ export function addSessionError(report: Report, message: string): Report {
     nextStep !== undefined && (evidence.includes(reason) || message.includes(nextStep));
   if (advice.length > 0 && report.claims?.some(isSame)) {
     // Unlike the claims' advice, the error's names the options of zkw.
-    const nextStep = advice.join(' ');
+    const nextStep = sentences(advice);
     return {
       ...report,
       claims: report.claims.map((one) => (isSame(one) ? { ...one, nextStep } : one)),
@@ -20,7 +21,7 @@ export function addSessionError(report: Report, message: string): Report {
   }
   if (advice.length > 0 && report.claims?.every(({ asksForLog }) => asksForLog)) {
     // A handshake can reveal what a silent status query can't, such as a port that expects TLS.
-    const known = { evidence: reason, nextStep: advice.join(' '), asksForLog: false };
+    const known = { evidence: reason, nextStep: sentences(advice), asksForLog: false };
     return { ...report, claims: report.claims.map((one) => ({ ...one, ...known })) };
   }
   const gap = { subject: l10n.t('Session'), reason: message, isEssential: true };

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import type { RegisteredServer, ShardDetails } from './discovery/parse';
 import type { Preset } from './placement/types';
 import type { RingState } from './ringState';

@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
+import { sentences } from '../common/joinText';
 import type { ApplicationFacts } from './discovery/applicationRing';
 import type { Server } from './placement/types';
 import type { PoolRing, PoolWarning } from './proxies/pool';
@@ -26,7 +27,7 @@ export function toPoolFacts({ preset, options, servers, warnings }: PoolRing): R
     program: { preset, options },
     basis:
       assumptions.length > 0
-        ? { kind: 'hypothetical', text: assumptions.join(' ') }
+        ? { kind: 'hypothetical', text: sentences(assumptions) }
         : { kind: 'exact', text: l10n.t('The file sets the servers and the placement.') },
     caveats: textsAt('caveat'),
     notes: textsAt('note'),

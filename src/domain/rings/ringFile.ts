@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
 import { isObject } from '../../base/json';
+import * as l10n from '../../base/l10n';
 import type { RingChoices } from './choices';
 import { parseChoices, RING_FIELD } from './ringFields';
 

@@ -1,5 +1,6 @@
+import * as l10n from '../../base/l10n';
 /** Decides how far a ring's answers can be trusted, for the page, the CodeLens and `zkw`. */
-import * as l10n from '@vscode/l10n';
+import { sentences } from '../common/joinText';
 import type { RingChoices } from './choices';
 import { findPreset } from './placement/presets';
 import type { Preset } from './placement/types';
@@ -50,7 +51,7 @@ export function decideRingState(facts: RingFacts, choices: Choices = { options: 
   if (isPool) {
     const reason = l10n.t('The placement or options that you chose differ from those in the file.');
     // Another placement doesn't settle what the file leaves open, such as its servers.
-    return state('chosen', basis?.kind === 'hypothetical' ? `${reason} ${basis.text}` : reason);
+    return state('chosen', basis?.kind === 'hypothetical' ? sentences(reason, basis.text) : reason);
   }
   if (basis?.kind === 'exact') {
     return state(

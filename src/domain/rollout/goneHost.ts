@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
+import { commaList } from '../common/joinText';
 import { voterIds } from './stages';
 import type { RolloutServer } from './state';
 
@@ -45,11 +46,11 @@ export function describeManualRemoval(gone: readonly number[], voters?: readonly
   return voters
     ? l10n.t(
         'Removing server {0} one restart at a time could elect two leaders if its host returns. Do it by hand, with an outage: (1) Stop all servers. (2) In every server’s file, keep only the server.N lines of voters {1} and of the observers. (3) Start them, and run this again.',
-        gone.join(', '),
-        voters.join(', '),
+        commaList(gone),
+        commaList(voters),
       )
     : l10n.t(
         'No restart can safely restore the quorum without server {0}. Bring it back if you can. Otherwise: (1) Make sure that its host can’t return. (2) Stop all servers, and back up their data. (3) Follow “Recover an ensemble” in the manual. The latest writes may be lost.',
-        gone.join(', '),
+        commaList(gone),
       );
 }

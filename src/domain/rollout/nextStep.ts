@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { canElect, canJoin, holdQuorum, isInSync, isOwnVoter, isServerUp } from './election';
 import { canDrop, describeManualRemoval, leaveBehind } from './goneHost';
 import { hasMember, isSameList, nextVoters, stageList, voterIds, votesIn } from './stages';

@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
+import { commaList } from '../common/joinText';
 import { canJoin, holdQuorum, isOwnVoter, isServerUp } from './election';
 import { nextStep } from './nextStep';
 import { voterIds, votesIn } from './stages';
@@ -78,7 +79,7 @@ export function describeStep(step: RolloutStep, showVoters = false): string {
       ? l10n.t('Start server {0}', label)
       : l10n.t('Restart server {0}', label);
   const full = withPurpose(text, step);
-  return showVoters ? l10n.t('{0} (voters: {1})', full, voterIds(step.list).join(', ')) : full;
+  return showVoters ? l10n.t('{0} (voters: {1})', full, commaList(voterIds(step.list))) : full;
 }
 
 /** Adds the reason to a recovery step's text, since the plan didn't list that step. */

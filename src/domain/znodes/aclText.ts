@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
+import { commaList } from '../common/joinText';
 import { invalid, type Problem, type Result } from '../common/problem';
 import { ALL_PERMISSIONS, PERMISSIONS, type AclEntry } from './acl';
 import { displayName } from './displayName';
@@ -166,5 +167,5 @@ export function listPermissions(): { label: string; detail: string; value: numbe
 export function describePermissions(permissions: number): string {
   if ((permissions & ALL_PERMISSIONS) === ALL_PERMISSIONS) return l10n.t('all permissions');
   const names = listPermissions().filter(({ value }) => (permissions & value) !== 0);
-  return names.length === 0 ? l10n.t('no permissions') : names.map(({ label }) => label).join(', ');
+  return names.length === 0 ? l10n.t('no permissions') : commaList(names.map(({ label }) => label));
 }

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { escapeUnit } from '../common/escape';
 import { formatCount } from '../common/numbers';
 import { parseSequence } from './names';

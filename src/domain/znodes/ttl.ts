@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { parseWhole, TTL } from '../common/quantity';
 
 /** The maximum TTL: 40 bits of milliseconds (`EphemeralType`). */

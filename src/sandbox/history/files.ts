@@ -1,8 +1,9 @@
 import { open, readdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import * as l10n from '@vscode/l10n';
 import { codeOf } from '../../base/assert';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
+import { commaList } from '../../domain/common/joinText';
 
 /**
  * A snapshot or transaction log file. The zxid comes from the file name: the last zxid before a
@@ -32,7 +33,7 @@ const SAMPLE_BYTES = 64;
 export async function listDataFiles(folders: readonly string[]): Promise<ServerFiles[]> {
   const servers = await Promise.all(folders.map(listServerFiles));
   if (servers.every(({ snapshots, logs }) => snapshots.length + logs.length === 0)) {
-    throw new UserError(l10n.t('{0} has no snapshots and no logs.', folders.join(', ')));
+    throw new UserError(l10n.t('{0} has no snapshots and no logs.', commaList(folders)));
   }
   return servers;
 }

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { formatTime } from '../../domain/common/time';
 import { formatZxid, splitZxid } from '../../domain/znodes/format';

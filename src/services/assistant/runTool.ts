@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { Limiter } from '../../base/async';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { toVisibleJson } from '../../domain/znodes/displayName';
 import { parsePath, ROOT, type ZPath } from '../../domain/znodes/path';

@@ -1,5 +1,5 @@
 /** The tools that walk a subtree. */
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { decodeName } from '../../domain/znodes/displayName';
 import { baseName, type ZPath } from '../../domain/znodes/path';

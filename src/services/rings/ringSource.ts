@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { Limiter } from '../../base/async';
 import { type Disposable, DisposableStore } from '../../base/disposable';
+import * as l10n from '../../base/l10n';
 import { ApplicationTree } from '../../domain/applications/common/applicationTree';
 import type { ChildInput } from '../../domain/applications/common/memberFormat';
 import { type ConsumerSettings, MAX_MEMBERS } from '../../domain/rings/discovery/applicationRing';

@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { hasLogin, type ConnectionProfile } from '../../domain/znodes/connection/connection';
 import type { ClientOptions } from '../../zk/api/clientOptions';
 import type { SecretScope, Secret } from '../shared/host/secrets';

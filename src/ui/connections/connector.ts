@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { DisposableOwner } from '../../base/disposable';
 import type { Event } from '../../base/event';
+import * as l10n from '../../base/l10n';
 import { isProblems } from '../../domain/common/problem';
 import { sshHostOf } from '../../domain/znodes/connection/addressMap';
 import { isSameLink, type ConnectionProfile } from '../../domain/znodes/connection/connection';

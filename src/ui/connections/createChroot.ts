@@ -1,4 +1,5 @@
 import { UserError } from '../../base/userError';
+import { sentences } from '../../domain/common/joinText';
 import { isProblems } from '../../domain/common/problem';
 import { baseName, parentPath, ROOT, type ZPath } from '../../domain/znodes/path';
 import { commitChange, reviewChange } from '../../services/znodes/changes/pipeline';
@@ -43,7 +44,7 @@ export async function createChroot(
     const connection = { connectionId: '', connectionName: '', chroot: '', journal: undefined };
     const review = await reviewChange(plan, { ...connection, client, writer }, rateLimiter);
     if (review.changes.refused.length > 0) throw new ZkError('NoAuth', `create ${path}`, path);
-    if (review.hazards.length > 0) throw new UserError(describeHazards(review.hazards).join(' '));
+    if (review.hazards.length > 0) throw new UserError(sentences(describeHazards(review.hazards)));
     const { stop } = (await commitChange(review, review.consents, { rateLimiter })).outcome;
     return stop
       ? { kind: 'notCreated', chroot, error: stop.error ?? signal.reason }

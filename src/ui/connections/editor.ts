@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { idFromName, type ConnectionProfile } from '../../domain/znodes/connection/connection';
 import { withoutInherited } from '../../domain/znodes/connection/protection';
 import { resolveTlsPaths } from '../../zk/transport/certificateFiles';

@@ -1,7 +1,8 @@
-import * as l10n from '@vscode/l10n';
 import { DisposableOwner } from '../../base/disposable';
+import * as l10n from '../../base/l10n';
 import type { Logger } from '../../base/logger';
 import { UserError } from '../../base/userError';
+import { sentences } from '../../domain/common/joinText';
 import type { ConnectionProfile } from '../../domain/znodes/connection/connection';
 import type { EnsembleIdentity } from '../../domain/znodes/connection/identity';
 import {
@@ -203,7 +204,7 @@ export class Recognizer extends DisposableOwner {
     const message = l10n.t('{0} now leads to the production ensemble of {1}.', before.name, source);
     if (!before.production) {
       state.hasMoved = false;
-      throw new UserError(`${message} ${l10n.t('Nothing was changed. Try again.')}`);
+      throw new UserError(sentences(message, l10n.t('Nothing was changed. Try again.')));
     }
     if (!state.hasMoved) return;
     const detail = l10n.t('It led to another ensemble when you connected.');

@@ -1,7 +1,7 @@
 import { resolveSrv } from 'node:dns/promises';
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Disposable } from '../../base/disposable';
+import * as l10n from '../../base/l10n';
 import { lazy } from '../../base/lazy';
 import type { CertificateFiles } from '../../zk/transport/certificateFiles';
 import { registerCommands } from '../shared/host/commands';

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
+import * as l10n from '../../base/l10n';
 import type { ConnectFailure } from '../../zk/api/connectFailure';
 import { classifyFailure } from '../../zk/transport/classifyFailure';
 import { logInToSsh } from '../../zk/transport/ssh';

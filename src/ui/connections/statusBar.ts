@@ -1,7 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { Coalescer } from '../../base/async';
 import { DisposableOwner } from '../../base/disposable';
+import * as l10n from '../../base/l10n';
 import { Commands } from '../shared/host/contributions';
 import { plainText } from '../shared/text/plainText';
 import { describeState, summarize, type OpenConnection } from '../shared/text/stateText';

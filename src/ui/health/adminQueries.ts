@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { ADMIN_COMMANDS, DEFAULT_ADMIN_PORT, readAdminCommand } from '../../zk/admin/adminServer';
 import { FOUR_LETTER_WORDS, sendFourLetterWord } from '../../zk/admin/fourLetterWords';

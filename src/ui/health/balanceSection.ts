@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
 import { toDisposable, DisposableOwner } from '../../base/disposable';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { formatTime } from '../../domain/common/time';
 import { servingMembers, toSurvey } from '../../domain/health/monitoring/clientSurvey';

@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { sumOf } from '../../domain/common/arithmetic';
+import { sentences } from '../../domain/common/joinText';
 import { bytes, formatCount, short } from '../../domain/common/numbers';
 import { allClients, clientHost } from '../../domain/health/monitoring/clientSurvey';
 import {
@@ -121,7 +122,7 @@ export function toRestartAnswer(
       ...toLink(path),
       kind: isGuess ? l10n.t('first in its sequence, so possibly a lock') : kinds[kind],
     })),
-    note: notes.join(' '),
+    note: sentences(notes),
   };
 }
 

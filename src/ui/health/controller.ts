@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { type Disposable, DisposableStore } from '../../base/disposable';
+import * as l10n from '../../base/l10n';
 import { formatTime, HOUR_MS } from '../../domain/common/time';
 import {
   chooseNextStep,

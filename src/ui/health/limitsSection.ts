@@ -1,7 +1,8 @@
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
 import { toDisposable, DisposableOwner } from '../../base/disposable';
+import * as l10n from '../../base/l10n';
 import { groupBy } from '../../domain/common/groupBy';
+import { sentences } from '../../domain/common/joinText';
 import { formatCount, formatLongTime, fullText, significant } from '../../domain/common/numbers';
 import { DAY_MS } from '../../domain/common/time';
 import type { Report } from '../../domain/findings/finding';
@@ -261,7 +262,7 @@ export function toLimitsView(
     ...describeLimit(limit, 2),
     name: limit.name,
     title: limit.title,
-    note: [...describeTrend(limit), limit.note].join(' '),
+    note: sentences(...describeTrend(limit), limit.note),
     fraction: limit.share,
     isNear: (limit.share ?? 0) >= LIMIT_WARNING.share,
     isUnknown: isUnknownLimit(limit),
@@ -272,14 +273,14 @@ export function toLimitsView(
     chart: toChart(limit),
   }));
   const isWorrying = verdictOf(report) === 'warning' || rows.some(({ isNear }) => isNear);
-  const [headline, ...sentences] = answerLimits(limits);
+  const [headline, ...parts] = answerLimits(limits);
   const tile: HealthTile = {
     id: 'limit',
     title: l10n.t('Nearest limit'),
     tone: isWorrying ? 'warning' : undefined,
     ...describeNearest(limits, rows[0]?.chart),
   };
-  return { tile, headline, detail: sentences.join(' '), rows };
+  return { tile, headline, detail: sentences(parts), rows };
 }
 
 function describeNearest(
@@ -295,7 +296,7 @@ function describeNearest(
   const use = l10n.t('{0}, {1} used', title, text.share);
   const picture = chart ? { trend: chart.history.map(({ value }) => value) } : { bars: [share] };
   const mark = (detail: string): string =>
-    basis === 'assumed' ? `${detail} (${describeBasis(basis)})` : detail;
+    basis === 'assumed' ? l10n.t('{0} ({1})', detail, describeBasis(basis)) : detail;
   // A limit that we can't measure may be close.
   const none = limits.some(isUnknownLimit) ? l10n.t('None seen') : l10n.t('None close');
   if (!isClose(limit)) return { value: none, detail: mark(use), ...picture };

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { formatTime, MINUTE_MS } from '../../domain/common/time';
 import type { Report } from '../../domain/findings/finding';
 import { type EnsembleSample, failsWith } from '../../domain/health/monitoring/ensembleSample';

@@ -1,7 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { messageOf } from '../../base/assert';
 import { type Disposable, toDisposable } from '../../base/disposable';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { MAX_DOCUMENT, parsePlan } from '../../domain/capacity/plan/document';
 import { evaluate } from '../../domain/capacity/plan/evaluate';

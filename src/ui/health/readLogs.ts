@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
+import { commaList } from '../../domain/common/joinText';
 import { needsApproval } from '../../domain/znodes/connection/workspaceRules';
 import { scanLog } from '../../services/health/check/scanLog';
 import { validateSavedCommand } from '../../services/health/check/serverCommand';
@@ -50,7 +51,7 @@ export async function readConnectionLogs(
     connectString: profile.connectString,
     members: (await samplers.get()).of(connectionId)?.latest?.sample.members,
     async confirm(hosts) {
-      const message = l10n.t('Run the command for {0} too?', hosts.join(', '));
+      const message = l10n.t('Run the command for {0} too?', commaList(hosts));
       const detail = typeof origin === 'string' ? origin : 'kubectl logs';
       return (await ui.confirm({ message, detail, action: title })) ? hosts : [];
     },

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { DisposableStore, type Disposable } from '../../base/disposable';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { isProblems } from '../../domain/common/problem';
 import { formatHost, parseConnectString, type HostPort } from '../../zk/api/connectString';

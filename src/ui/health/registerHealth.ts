@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import * as l10n from '../../base/l10n';
 import { lazy } from '../../base/lazy';
 import { runOwnMove } from '../shared/host/attention';
 import { registerCommands } from '../shared/host/commands';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { formatCount, measuredText } from '../../domain/common/numbers';
 import { formatTime } from '../../domain/common/time';
 import { type ClientSession, knownValue } from '../../domain/health/monitoring/observations';

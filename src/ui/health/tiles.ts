@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { sum, sumOf } from '../../domain/common/arithmetic';
 import { formatCount, measuredText, short, significant } from '../../domain/common/numbers';
 import type { Finding } from '../../domain/findings/finding';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import type { ApplicationTree } from '../../domain/applications/common/applicationTree';
 import type { RingMembers } from '../../domain/rings/choices';
 import {

@@ -1,8 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
-import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../base/disposable';
+import * as l10n from '../../base/l10n';
 import { Random } from '../../base/random';
 import { listNames } from '../../domain/applications/common/text';
+import { commaList } from '../../domain/common/joinText';
 import { isProblems } from '../../domain/common/problem';
 import { encodeUtf8 } from '../../domain/common/textCoding';
 import type { RingChoices, RingMembers } from '../../domain/rings/choices';
@@ -401,7 +402,7 @@ export function describeMembershipChange(
     } else if (old.state !== member.state) {
       texts.push(l10n.t('{0} is {1}', name, describeServerState(member.state)));
     } else if (member.shard && old.shard?.leader !== member.shard.leader) {
-      texts.push(`${name}: ${describeLeader(member.shard)}`);
+      texts.push(l10n.t('{0}: {1}', name, describeLeader(member.shard)));
     }
   }
   for (const name of earlier.keys()) {
@@ -409,7 +410,7 @@ export function describeMembershipChange(
   }
   if (texts.length === 0) return undefined;
   const rest = texts.length - MAX_LISTED;
-  const named = texts.slice(0, MAX_LISTED).join(', ');
+  const named = commaList(texts.slice(0, MAX_LISTED));
   return rest > 0 ? l10n.t('{0} and {1} more', named, rest) : named;
 }
 

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import * as l10n from '../../base/l10n';
 import type { RingChoices } from '../../domain/rings/choices';
 import { assumePreset } from '../../domain/rings/discovery/decideRing';
 import { EMPTY_WHAT_IF } from '../../domain/rings/placement/whatIf';

@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process';
 import { basename, dirname } from 'node:path';
 import { promisify } from 'node:util';
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { encodeUtf8 } from '../../domain/common/textCoding';
 import { decodeTextFileLeniently } from '../../domain/common/textFile';

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
 import type { Disposable } from '../../base/disposable';
+import * as l10n from '../../base/l10n';
 import { formatCount } from '../../domain/common/numbers';
 import { decodeUtf8, encodeUtf8 } from '../../domain/common/textCoding';
 import { decodeTextFile } from '../../domain/common/textFile';

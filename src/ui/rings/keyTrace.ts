@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { encodeUtf8 } from '../../domain/common/textCoding';
 import type { ShardDetails } from '../../domain/rings/discovery/parse';
 import { tryMorePartitions } from '../../domain/rings/placement/addedPartitions';

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import type { RingMembers } from '../../domain/rings/choices';
 import { EMPTY_WHAT_IF } from '../../domain/rings/placement/whatIf';

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import * as l10n from '../../base/l10n';
 import { isProblems } from '../../domain/common/problem';
 import { labelRingState } from '../../domain/rings/descriptions';
 import { computeBalance, fairShares } from '../../domain/rings/placement/balance';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { percent, short } from '../../domain/common/numbers';
 import { isProblems } from '../../domain/common/problem';
 import { type RingChoices, type RingRates, utilization } from '../../domain/rings/choices';

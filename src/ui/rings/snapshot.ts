@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
+import { sentences } from '../../domain/common/joinText';
 import type { RingChoices, RingMembers } from '../../domain/rings/choices';
 import { describePresetStatus } from '../../domain/rings/descriptions';
 import { FORMATS, getFormat } from '../../domain/rings/discovery/kinds';
@@ -55,14 +56,14 @@ export function buildSnapshot(state: SnapshotInput, context: SnapshotContext): R
   const tried = other === preset ? { ...options, ...choices.whatIf.options } : undefined;
   const problems = feed.problems
     .slice(0, MAX_PROBLEMS)
-    .map(({ child, reason }) => `${displayName(child, 80)}: ${reason}`);
+    .map(({ child, reason }) => l10n.t('{0}: {1}', displayName(child, 80), reason));
   const source = describeSource(choices.members, context);
   const caveats = [
     ...(note === '' ? [] : [note]),
     ...describeSkipped(feed.members ?? [], feed.kind ? feed.problems : []),
     ...(feed.caveats ?? []),
   ];
-  const message = feed.message || errors.join(' ') || emptyMessage(state);
+  const message = feed.message || sentences(errors) || emptyMessage(state);
   // A ring file can name any preset, and the list must be able to show it.
   const offered = new Set([...listPresets(feed), preset, other].filter((one) => one !== undefined));
   const isAssigned = assignsOwners(choices.members, feed);

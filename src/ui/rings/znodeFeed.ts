@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { Throttle } from '../../base/async';
 import type { Disposable } from '../../base/disposable';
+import * as l10n from '../../base/l10n';
 import type { RingMembers } from '../../domain/rings/choices';
 import type { MembershipKind } from '../../domain/rings/discovery/kinds';
 import type { ZPath } from '../../domain/znodes/path';

@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
+import { sentences } from '../../domain/common/joinText';
 import { displayName } from '../../domain/znodes/displayName';
 import { ROOT, type ZPath } from '../../domain/znodes/path';
 import {
@@ -61,11 +62,11 @@ export async function forkIntoSandbox(
   const copied = countZnodes(outcome.created + outcome.updated);
   flow.report(result, {
     severity: outcome.stop || refused.length + uncompared.length > 0 ? 'warning' : 'info',
-    message: [
+    message: sentences(
       ...describeShortfall(outcome),
       l10n.t('Copied {0} of {1} from {2} into the sandbox.', copied, name, target.name),
       ...describeRefusals(refused),
       ...(uncompared.length > 0 ? [describeUncompared(uncompared)] : []),
-    ].join(' '),
+    ),
   });
 }

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import * as l10n from '../../base/l10n';
 import type { EnsembleSample } from '../../domain/health/monitoring/ensembleSample';
 import { registerCommands } from '../shared/host/commands';
 import { Commands, Views } from '../shared/host/contributions';

@@ -1,7 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { Coalescer } from '../../base/async';
 import { DisposableStore, type Disposable } from '../../base/disposable';
+import * as l10n from '../../base/l10n';
 import { formatWriteLogLine } from '../../domain/znodes/writeLogLine';
 import { registerCommands } from '../shared/host/commands';
 import { Commands } from '../shared/host/contributions';

@@ -1,6 +1,6 @@
 import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import type { ConnectionsFile } from '../../domain/znodes/connection/connectionsFile';
 import { writeFileAtomically } from '../../services/files/privateFile';
 

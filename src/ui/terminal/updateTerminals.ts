@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import * as l10n from '../../base/l10n';
 import type { ConnectionsFile } from '../../domain/znodes/connection/connectionsFile';
 import { parseProfiles } from '../../domain/znodes/connection/connectionsSetting';
 import { locateTls } from '../../domain/znodes/connection/connectionTls';

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { request, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
 import { isObject } from '../../base/json';
+import * as l10n from '../../base/l10n';
 import { formatHost, type HostPort } from '../api/connectString';
 import { ServerCommandError } from '../api/serverCommandError';
 import {

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../base/disposable';
+import * as l10n from '../../base/l10n';
 import { formatHost, type HostPort } from '../api/connectString';
 import { ServerCommandError } from '../api/serverCommandError';
 import { TOO_MANY_CONNECTIONS } from '../transport/dial';

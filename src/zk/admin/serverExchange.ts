@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
 import { abortable } from '../../base/async';
+import * as l10n from '../../base/l10n';
 import { formatHost, type HostPort } from '../api/connectString';
 import { ServerCommandError } from '../api/serverCommandError';
 import { classifyFailure } from '../transport/classifyFailure';

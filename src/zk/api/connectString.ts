@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { invalid, isProblems, type Problem, type Result } from '../../domain/common/problem';
 import { gatewayOf, type AddressMap } from '../../domain/znodes/connection/addressMap';
 import { findPathProblem, type PathProblem } from '../../domain/znodes/path';

@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
+import { sentences } from '../../domain/common/joinText';
 
 /** Connecting cannot succeed until the user installs or converts something on this machine. */
 export class SetupError extends UserError {
@@ -13,7 +14,7 @@ export class SetupError extends UserError {
     readonly reason: string,
     readonly remedy: string,
   ) {
-    super(`${reason} ${remedy}`);
+    super(sentences(reason, remedy));
   }
 }
 

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { Emitter } from '../../base/event';
+import * as l10n from '../../base/l10n';
 import type { AclEntry } from '../../domain/znodes/acl';
 import type { ZPath } from '../../domain/znodes/path';
 import type { ZnodeStat } from '../../domain/znodes/stat';

@@ -1,9 +1,9 @@
 import { lookup, lookupService } from 'node:dns/promises';
 import { createRequire } from 'node:module';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
 import { Limiter, within } from '../../base/async';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import type { KerberosOptions, SaslExchange, SignIn } from '../api/clientOptions';
 import { ZkError } from '../api/errors';

@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import type { SaslOptions, SaslExchange, SignIn } from '../api/clientOptions';
 import { ZkError } from '../api/errors';
 

@@ -1,7 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import { Coalescer, Limiter } from '../../base/async';
 import { DisposableStore, toDisposable, type Disposable } from '../../base/disposable';
 import { Emitter } from '../../base/event';
+import * as l10n from '../../base/l10n';
 import type { Logger } from '../../base/logger';
 import { isWithin, parentPath, ROOT, type ZPath } from '../../domain/znodes/path';
 import { isEphemeral, type ZnodeStat } from '../../domain/znodes/stat';

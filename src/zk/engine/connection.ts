@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
-import * as l10n from '@vscode/l10n';
 import { asError, codeOf, messageOf } from '../../base/assert';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { ZkError } from '../api/errors';
 import { FrameReader } from '../wire/frames';

@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import * as l10n from '@vscode/l10n';
 import { codeOf } from '../../base/assert';
 import { abortable } from '../../base/async';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { findServer, SILENT_MS } from '../admin/findServer';
 import { sendFourLetterWord } from '../admin/fourLetterWords';

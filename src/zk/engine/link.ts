@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import * as l10n from '@vscode/l10n';
 import { errorWithCode } from '../../base/assert';
+import * as l10n from '../../base/l10n';
 import { HandshakeRefused, HandshakeTimeout } from '../transport/classifyFailure';
 import { DEFAULT_FRAME_LIMIT } from '../wire/frames';
 import type { JuteReader } from '../wire/juteReader';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { type Result, isProblems, invalid } from '../../domain/common/problem';
 import { isServerPrincipal } from '../../domain/znodes/connection/connectionEntry';
 import type { ClientOptions, SaslOptions, TlsOptions } from '../api/clientOptions';

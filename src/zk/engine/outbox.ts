@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../base/disposable';
+import * as l10n from '../../base/l10n';
 import { ZkError } from '../api/errors';
 import type { Capabilities } from './capabilities';
 import type { Connection } from './connection';

@@ -1,7 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import { asError } from '../../base/assert';
 import { within } from '../../base/async';
 import { Emitter } from '../../base/event';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import type { ConnectionState } from '../api/client';
 import type { Credential, SignIn } from '../api/clientOptions';

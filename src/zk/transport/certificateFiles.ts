@@ -1,5 +1,5 @@
 import { readFile, stat } from 'node:fs/promises';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { toUtf8 } from '../../domain/common/textFile';
 import type { ConnectionProfile } from '../../domain/znodes/connection/connection';
 import {

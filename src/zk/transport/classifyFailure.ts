@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
+import * as l10n from '../../base/l10n';
 import type { ConnectFailure, PlainFailureKind } from '../api/connectFailure';
 import { NoTicket, SetupError, SshLoginStopped, UnknownServer } from '../api/setupError';
 import { UnexpectedTlsError } from '../wire/frames';

@@ -1,9 +1,9 @@
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { connect, isIP, type Socket } from 'node:net';
-import * as l10n from '@vscode/l10n';
 import { codeOf, errorWithCode, messageOf } from '../../base/assert';
 import { abortable, within } from '../../base/async';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import {
   gatewayOf,

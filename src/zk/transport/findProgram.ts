@@ -1,7 +1,7 @@
 import { lstat } from 'node:fs/promises';
 import { delimiter, isAbsolute, join } from 'node:path';
-import * as l10n from '@vscode/l10n';
 import { codeOf, errorWithCode } from '../../base/assert';
+import * as l10n from '../../base/l10n';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 

@@ -1,5 +1,5 @@
 import { createHash, createPrivateKey } from 'node:crypto';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { get, OCTETS, SEQUENCE } from './der';
 

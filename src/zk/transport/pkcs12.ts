@@ -1,6 +1,6 @@
 import { createDecipheriv, pbkdf2Sync, X509Certificate } from 'node:crypto';
-import * as l10n from '@vscode/l10n';
 import { codeOf, errorWithCode } from '../../base/assert';
+import * as l10n from '../../base/l10n';
 import { SetupError } from '../api/setupError';
 import { parseElements, get, readInteger, FIELD, INTEGER, OCTETS, SEQUENCE } from './der';
 import { toPem } from './javaKeyStore';

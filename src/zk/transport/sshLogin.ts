@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { displayName } from '../../domain/znodes/displayName';
 import { SshLoginStopped } from '../api/setupError';
 
@@ -67,7 +67,9 @@ export class SshLogin {
   /** Reads a line of ssh's error output. A jump host's denial is not the last one. */
   readError(line: string): void {
     if (!DENIED.test(line)) return;
-    this.stop(`${l10n.t('SSH to {0}', this.host)}: ${displayName(line.trim(), MAX_LINE_CHARS)}`);
+    this.stop(
+      l10n.t('{0}: {1}', l10n.t('SSH to {0}', this.host), displayName(line.trim(), MAX_LINE_CHARS)),
+    );
   }
 
   private stop(reason: string): SshLoginStopped {

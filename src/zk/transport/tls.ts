@@ -8,9 +8,9 @@ import {
   type SecureContextOptions,
   type TLSSocket,
 } from 'node:tls';
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../base/assert';
 import { within } from '../../base/async';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { toUtf8 } from '../../domain/common/textFile';
 import type { TlsOptions } from '../api/clientOptions';

@@ -2,8 +2,8 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { rm } from 'node:fs/promises';
 import type { NetConnectOpts, Socket } from 'node:net';
 import { createInterface, type Interface } from 'node:readline';
-import * as l10n from '@vscode/l10n';
 import { within } from '../../base/async';
+import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { commandNotFoundError, findProgram, isCommandMissing } from './findProgram';
 

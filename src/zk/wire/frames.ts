@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../base/l10n';
 import { ZkError } from '../api/errors';
 
 /** Every protocol message is prefixed with its length as a 32-bit integer. */

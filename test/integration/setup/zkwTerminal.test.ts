@@ -199,6 +199,6 @@ describe('output', () => {
     const env = { LC_ALL: 'zh_CN.UTF-8' };
     const [help, typo] = await Promise.all([zkw(['help', 'export'], env), zkw(['exprot'], env)]);
     expect(help.stdout.match(/^\S+：/gm)).toEqual(['用法：', '参数：', '选项：', '示例：']);
-    expect(typo.stderr).toBe('zkw: 未知命令“exprot”。 是否想输入 export？（参见 zkw --help）\n');
+    expect(typo.stderr).toBe('zkw: 未知命令“exprot”。是否想输入 export？（参见 zkw --help）\n');
   });
 });

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { isObject } from '../../../base/json';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import type { ConnectionProfile } from '../../../domain/znodes/connection/connection';
 import type { ConnectionsFile } from '../../../domain/znodes/connection/connectionsFile';

@@ -1,12 +1,13 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { sumOf } from '../../common/arithmetic';
+import { sentences } from '../../common/joinText';
 import { formatCount } from '../../common/numbers';
 import type { RuleFinding, RuleStep } from '../../findings/rule';
 import { displayName } from '../../znodes/displayName';
 import { command, sqlString } from '../common/commands';
 import { type Group, listGroups, maxOf } from '../common/groups';
 import { withLastResort } from '../common/lastResort';
-import { formatDuration, listNames, nameFirst, sentences } from '../common/text';
+import { formatDuration, listNames, nameFirst } from '../common/text';
 import type { Replica } from './readReplica';
 import type { CheckedReplica, ReplicatedTable } from './readTable';
 import {

@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { sentences } from '../../common/joinText';
 import type { RuleFinding, RuleOutcome, RuleResult, RuleStep } from '../../findings/rule';
 import { displayName } from '../../znodes/displayName';
 import { below } from '../common/applicationTree';
@@ -6,7 +7,7 @@ import { command, sqlString } from '../common/commands';
 import { listGroups } from '../common/groups';
 import { type LastResort, withLastResort } from '../common/lastResort';
 import { reportStopped } from '../common/sharedRules';
-import { listNames, sentences } from '../common/text';
+import { listNames } from '../common/text';
 import type { Replica } from './readReplica';
 import type { ReplicatedTable } from './readTable';
 import {

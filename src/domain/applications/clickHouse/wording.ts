@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { displayName } from '../../znodes/displayName';
 import { command, type Quoted, sqlName } from '../common/commands';
 import { type Group, listGroups } from '../common/groups';

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import type { JsonObject } from '../../../base/json';
+import * as l10n from '../../../base/l10n';
 import { isProblems, joinMessages } from '../../common/problem';
 import { decodeLeniently } from '../../common/textCoding';
 import { childPath, isWithin, ROOT, type ZPath } from '../../znodes/path';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import type { Hazard, ReportRisk, Risk } from './hazard';
 import type { PlannedTree, RootedWrite } from './plannedTree';
 

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { isObject, type JsonObject, tryParseJson } from '../../../base/json';
+import * as l10n from '../../../base/l10n';
 import { type Result, invalid } from '../../common/problem';
 import { decodeUtf8 } from '../../common/textCoding';
 import { isGzip } from '../../znodes/text';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import type { Severity } from '../../findings/finding';
 import type { RuleFinding, RuleOutcome, Rule, RuleStep } from '../../findings/rule';
 import { displayName } from '../../znodes/displayName';

@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { commaList } from '../../common/joinText';
 import { formatCount, formatLongTime } from '../../common/numbers';
 import { displayName } from '../../znodes/displayName';
 
@@ -16,7 +17,7 @@ export function listItems<T>(
   describe: (item: T) => string,
   max = MAX_LISTED,
 ): string {
-  const shown = items.slice(0, max).map(describe).join(', ');
+  const shown = commaList(items.slice(0, max).map(describe));
   return items.length > max
     ? l10n.t('{0} and {1} more', shown, formatCount(items.length - max))
     : shown;
@@ -31,10 +32,6 @@ export function formatDuration(ms: number): string {
   const unit = [86_400, 3_600, 60].find((size) => seconds >= 2 * size) ?? 1;
   return formatLongTime(seconds - (seconds % unit));
 }
-
-/** Joins the sentences that apply. */
-export const sentences = (...parts: readonly (string | false | undefined)[]): string =>
-  parts.filter(Boolean).join(' ');
 
 /** Keeps the phrases that apply. */
 export const facts = (...parts: readonly (string | false | undefined)[]): string[] =>

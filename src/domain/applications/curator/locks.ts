@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { sentences } from '../../common/joinText';
 import { formatCount } from '../../common/numbers';
 import type { RuleFinding } from '../../findings/rule';
 import { formatSessionId } from '../../znodes/format';
@@ -10,7 +11,7 @@ import { type ApplicationTree, below } from '../common/applicationTree';
 import { distinct, listGroups, maxOf } from '../common/groups';
 import { exportZnodes, withLastResort } from '../common/lastResort';
 import { BRIEF_MS } from '../common/sharedRules';
-import { formatDuration, listNames, nameFirst, sentences } from '../common/text';
+import { formatDuration, listNames, nameFirst } from '../common/text';
 import { parseContender } from './contenders';
 import { guessRecipeKind, mayBeElection, recognizeRecipe, suggestsLock } from './recipe';
 

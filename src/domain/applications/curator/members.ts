@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import type { JsonObject } from '../../../base/json';
+import * as l10n from '../../../base/l10n';
 import { type Result, isProblems, invalid } from '../../common/problem';
 import { toAddress } from '../../znodes/connection/address';
 import { field, readObject, textField } from '../common/json';

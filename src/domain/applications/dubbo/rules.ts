@@ -1,11 +1,12 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { sentences } from '../../common/joinText';
 import type { RuleOutcome, RuleFinding, RuleStep } from '../../findings/rule';
 import { displayName } from '../../znodes/displayName';
 import { parentPath, ROOT, type ZPath } from '../../znodes/path';
 import { distinct, listGroups } from '../common/groups';
 import { exportZnodes, withLastResort } from '../common/lastResort';
 import { reportStopped } from '../common/sharedRules';
-import { listItems, listNames, nameFirst, sentences } from '../common/text';
+import { listItems, listNames, nameFirst } from '../common/text';
 import { type Registration, type Service, splitList } from './read';
 import {
   addressOf,

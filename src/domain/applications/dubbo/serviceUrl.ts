@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { invalid, type Result } from '../../common/problem';
 import { decodeName } from '../../znodes/displayName';
 import { MAX_URL_LENGTH, parseUrlName } from '../../znodes/urlName';

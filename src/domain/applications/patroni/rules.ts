@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { sentences } from '../../common/joinText';
 import { bytes } from '../../common/numbers';
 import type { RuleFinding, RuleResult, RuleStep } from '../../findings/rule';
 import { displayName } from '../../znodes/displayName';
@@ -8,7 +9,7 @@ import { command, type Quoted, shellWord } from '../common/commands';
 import { textField } from '../common/json';
 import { exportZnodes, type LastResort, withLastResort } from '../common/lastResort';
 import { BRIEF_MS, reportLasting, reportMissing, reportStopped } from '../common/sharedRules';
-import { listItems, sentences, formatDuration } from '../common/text';
+import { listItems, formatDuration } from '../common/text';
 import {
   type PatroniCluster,
   isLagging,

@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { sentences } from '../../common/joinText';
 import { formatCount } from '../../common/numbers';
 import type { RuleFinding } from '../../findings/rule';
 import { displayName } from '../../znodes/displayName';
@@ -7,7 +8,7 @@ import { below } from '../common/applicationTree';
 import { command, shellWord, shellUrl } from '../common/commands';
 import { distinct, listGroups, maxOf } from '../common/groups';
 import { reportMissing } from '../common/sharedRules';
-import { formatDuration, listNames, nameFirst, sentences } from '../common/text';
+import { formatDuration, listNames, nameFirst } from '../common/text';
 import type { SolrCluster } from './read';
 import { parseNodeName } from './state';
 

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { formatCount } from '../../common/numbers';
 import { displayName } from '../../znodes/displayName';
 import { parentPath } from '../../znodes/path';

@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { sentences } from '../../common/joinText';
 import { formatCount } from '../../common/numbers';
 import type { RuleFinding, RuleResult, RuleStep } from '../../findings/rule';
 import { displayName } from '../../znodes/displayName';
@@ -6,14 +7,7 @@ import { below } from '../common/applicationTree';
 import { distinct, listGroups, maxOf } from '../common/groups';
 import { type LastResort, withLastResort } from '../common/lastResort';
 import { reportStopped } from '../common/sharedRules';
-import {
-  formatDuration,
-  listItems,
-  listNames,
-  MAX_LISTED,
-  nameFirst,
-  sentences,
-} from '../common/text';
+import { formatDuration, listItems, listNames, MAX_LISTED, nameFirst } from '../common/text';
 import { callApi } from './clusterRules';
 import { type SolrCluster, type ElectedShard, isDown, type SolrReplica, type Shard } from './read';
 

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { type Result, isProblems, invalid } from '../../common/problem';
 import { type Rules, runRules } from '../../findings/rule';
 import type { Application, ErrorPattern } from '../application';

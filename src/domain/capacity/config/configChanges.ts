@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { isProblems, type Result } from '../../common/problem';
 import type { PlanFacts } from '../report/plan';
 import type { ConfigTarget, ExistingFiles } from './common/file';

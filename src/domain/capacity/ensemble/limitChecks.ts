@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { checkGoal, type Goal } from '../goal';
 import type { EnsembleInput } from '../inputs/inputFields';
 import type { ZooKeeperLoad } from '../load/zooKeeperLoad';

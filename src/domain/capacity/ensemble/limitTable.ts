@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { sumOf } from '../../common/arithmetic';
 import { MIB, significant, type Unit } from '../../common/numbers';
 import type { Topology } from '../inputs/costs';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 
 /**
  * Operation costs on an ensemble's hardware. Write costs are in microseconds of the leader's

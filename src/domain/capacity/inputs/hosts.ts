@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { isObject } from '../../../base/json';
+import * as l10n from '../../../base/l10n';
 import { labeled, text } from '../../common/fields/fields';
 import {
   addressesOf,

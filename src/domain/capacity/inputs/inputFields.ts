@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { group, labeled, underHeading, type ValueOf } from '../../common/fields/fields';
 import { BYTES, PER_SECOND } from '../../common/quantity';
 import { profileFields } from '../load/profiles/profiles';

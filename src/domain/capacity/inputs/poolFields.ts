@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { group, labeled, text } from '../../common/fields/fields';
 import { GIB, MIB } from '../../common/numbers';
 import { BYTES, DOLLARS, MILLISECONDS, PER_HOUR, PER_SECOND } from '../../common/quantity';

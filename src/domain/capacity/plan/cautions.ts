@@ -1,6 +1,6 @@
 // What a reader should know about a plan that passes.
 
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { bytes, percent, short } from '../../common/numbers';
 import { limitStartingClients } from '../ensemble/startingClients';
 import { DEFAULT_COSTS } from '../inputs/costs';

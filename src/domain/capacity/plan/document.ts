@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
 import { isObject } from '../../../base/json';
+import * as l10n from '../../../base/l10n';
 import { map, text } from '../../common/fields/fields';
 import { readField } from '../../common/fields/readField';
 import { isProblems, problem, type Result } from '../../common/problem';

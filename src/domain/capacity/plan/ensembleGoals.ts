@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { bytes, GIB, MIB } from '../../common/numbers';
 import { SERVER_LIMITS } from '../ensemble/limitTable';
 import { checkGoal, type Goal } from '../goal';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { GIB, short } from '../../common/numbers';
 import { problem, type Problem, type Result } from '../../common/problem';
 import { describeFiles, estimateDisk, slowQuorumProbability } from '../ensemble/disk';

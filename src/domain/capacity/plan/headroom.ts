@@ -1,7 +1,7 @@
 // How far the load can grow on the planned machines, and what runs out first. Settings, such as
 // `initLimit`, don't count: the plan writes them, and can write larger ones.
 
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { isProblems, type Result } from '../../common/problem';
 import { goalUsage } from '../goal';
 import type { PlanInput } from '../inputs/inputFields';

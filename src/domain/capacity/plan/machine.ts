@@ -1,7 +1,7 @@
 // Turns what a server uses into a machine that can be ordered. A *need* is calculated from the
 // stated load alone, and decides whether a plan passes. A *recommendation* adds the usual margins.
 
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { bytes, GIB, MIB, short } from '../../common/numbers';
 import { findSmallest } from '../../common/roots';
 import { allocatableMemory } from '../ensemble/allocatable';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { GIB, ms, percent, short } from '../../common/numbers';
 import { isProblems, type Result } from '../../common/problem';
 import { findPreset } from '../../rings/placement/presets';

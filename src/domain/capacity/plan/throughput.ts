@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { sentences } from '../../common/joinText';
 import { short } from '../../common/numbers';
 
 /** Requests per second that real servers handled at saturation. `at` is in milliseconds since the epoch. */
@@ -13,7 +14,7 @@ export interface Throughput {
 
 /** Summarizes a load test on real servers. No server is stopped, so the rest is an estimate. */
 export function describeThroughput({ reads, writes, servers, isLowerBound }: Throughput): string {
-  return [
+  return sentences(
     l10n.t('Measured: {0} reads/s or {1} writes/s.', short(reads), short(writes)),
     servers > 2 &&
       l10n.t(
@@ -21,7 +22,5 @@ export function describeThroughput({ reads, writes, servers, isLowerBound }: Thr
         short((reads * (servers - 1)) / servers),
       ),
     isLowerBound && l10n.t('Limited by this machine; the servers may be faster.'),
-  ]
-    .filter(Boolean)
-    .join(' ');
+  );
 }

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { sum } from '../../common/arithmetic';
 import { problem, type Result } from '../../common/problem';
 import { computeBalance, imbalanceQuantile } from '../../rings/placement/balance';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { bytes, formatLongTime, short } from '../../common/numbers';
 import { BYTES, BYTES_PER_SECOND, formatQuantity } from '../../common/quantity';
 import { TYPICAL_DISK_BANDWIDTH } from '../inputs/costs';

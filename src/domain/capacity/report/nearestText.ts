@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { sentences } from '../../common/joinText';
 import { isProblems, type Problem } from '../../common/problem';
 import type { PlanInput } from '../inputs/inputFields';
 import { evaluate } from '../plan/evaluate';
@@ -56,7 +57,9 @@ function explain({ cause }: PlanFailure): string {
 }
 
 const explainObstacle = (failure: PlanFailure): string =>
-  'code' in failure.cause ? failure.cause.message : `${explain(failure)} ${failure.cause.advice}`;
+  'code' in failure.cause
+    ? failure.cause.message
+    : sentences(explain(failure), failure.cause.advice);
 
 /** Formats the result of `describeNearest` as lines of text, with the path of each input. */
 export function formatNearest(nearest: ReportNearest | undefined): string[] {

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { displayWidth, padToWidth } from '../../common/columns';
 import { bytes } from '../../common/numbers';
 import { describeAnswer, describeAvailability, listAssumptions } from './answer';
@@ -71,7 +71,7 @@ function formatDetails({ goals, results }: Plan): string[][] {
     const rows = own.map(({ label, text, because, accuracy }) => [
       label,
       text,
-      accuracy ? `${because} (${accuracy})` : because,
+      accuracy ? l10n.t('{0} ({1})', because, accuracy) : because,
     ]);
     return section(title, formatColumns(rows));
   });

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { isProblems, type Problem } from '../../common/problem';
 import { parsePlan, type PlanDocument } from '../plan/document';
 import { fieldAt, parseFieldPath } from '../plan/paths';

@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { commaList } from '../../common/joinText';
 import { bytes, formatLongTime, ms, short, type Unit } from '../../common/numbers';
 import { mixedThroughput, servingServers } from '../inputs/costs';
 import type { EnsembleInput, PlanInput } from '../inputs/inputFields';
@@ -116,7 +117,7 @@ export function reportShape(
   const { layout, shape, write, basis, costs } = found;
   const throughput = { kind: 'estimated' } as const;
   const readShare = found.writes > 0 ? found.reads / (found.reads + found.writes) : 1;
-  const zones = layout.layout.join(', ');
+  const zones = commaList(layout.layout);
   report
     .add('ensemble.voters', layout.voters, '1', {
       label: l10n.t('Voters'),

@@ -1,6 +1,6 @@
 // Puts a plan's headroom into words.
 
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { percent, short, significant } from '../../common/numbers';
 import { formatDate } from '../../common/time';
 import { isUnproven } from '../plan/calibration';

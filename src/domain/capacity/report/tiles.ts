@@ -1,6 +1,6 @@
 // The decisions of a plan, each with its reason.
 
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { bytes, short } from '../../common/numbers';
 import type { PlanInput } from '../inputs/inputFields';
 import { NETWORKS } from '../plan/ensembleShape';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { percent, short } from '../../common/numbers';
 import { maxChildren } from '../ensemble/limitChecks';
 import { checkGoal } from '../goal';

@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { isObject, type JsonObject } from '../../../base/json';
+import * as l10n from '../../../base/l10n';
+import { commaList } from '../joinText';
 import { type Problem, problem, type Result } from '../problem';
 import { formatQuantity } from '../quantity';
 import {
@@ -184,7 +185,7 @@ function describeExpected(field: Field): string {
     case 'number':
       return describeExpectedNumber(field);
     case 'choice':
-      return l10n.t('one of {0}', field.values.join(', '));
+      return l10n.t('one of {0}', commaList(field.values));
     case 'flag':
       return l10n.t('true or false');
     case 'text':
@@ -199,7 +200,7 @@ function describeExpected(field: Field): string {
     case 'group':
       return l10n.t('an object');
     case 'oneOf':
-      return l10n.t('an object with one of {0}', field.variants.map(firstNameOf).join(', '));
+      return l10n.t('an object with one of {0}', commaList(field.variants.map(firstNameOf)));
   }
 }
 

@@ -1,8 +1,9 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { SNAPSHOT_ENTRY } from '../../capacity/ensemble/files';
 import { estimateLiveHeap, HEAP_FACTOR } from '../../capacity/ensemble/heap';
 import { SERVER_LIMITS } from '../../capacity/ensemble/limitTable';
 import { estimateFollowerStartMs } from '../../capacity/ensemble/timeouts';
+import { sentences } from '../../common/joinText';
 import { formatLongTime, MIB, short, type Unit } from '../../common/numbers';
 import { formatDate } from '../../common/time';
 import { displayName } from '../../znodes/displayName';
@@ -122,7 +123,7 @@ function heap(context: Context): LimitDefinition {
     },
     useBasis: current.dataBytes === undefined ? 'assumed' : 'estimated',
     limit: measured(current.maxHeapBytes) ?? assumed(DEFAULTS.heapBytes),
-    note: [
+    note: sentences(
       l10n.t(
         "Znodes, recent writes, and all clients' watches and connections on one server, times {0} for garbage collection.",
         HEAP_FACTOR,
@@ -130,7 +131,7 @@ function heap(context: Context): LimitDefinition {
       ...(writeBytes === undefined ? [l10n.t('The size of writes is assumed.')] : []),
       ...(current.maxHeapBytes === undefined ? adviseAllowing(context, 'envi') : []),
       ...(current.dataBytes === undefined ? adviseAllowing(context, 'mntr') : []),
-    ].join(' '),
+    ),
     ...SERVER_LIMITS.heap,
   };
 }
@@ -203,13 +204,13 @@ function connectionsPerAddress(context: Context): LimitDefinition {
     use: ({ hostConnections }) => hostConnections,
     useBasis: 'measured',
     limit: lowest === Infinity ? 'none' : (measured(lowest) ?? assumed(DEFAULTS.maxClientCnxns)),
-    note: [
+    note: sentences(
       l10n.t(
         "The busiest address's total connections, against maxClientCnxns. Restarts can move them all to one server.",
       ),
       ...(lowest === undefined ? adviseAllowing(context, 'conf') : []),
       ...(isListed ? [] : adviseAllowing(context, 'cons')),
-    ].join(' '),
+    ),
     // An unknown limit may already be higher than any value that we would suggest.
     remedy:
       lowest === undefined
@@ -225,10 +226,10 @@ const fileDescriptors = (context: Context): LimitDefinition => ({
     otherFiles === undefined ? undefined : Math.round(otherFiles + connections),
   useBasis: isStandalone(context) ? 'measured' : 'estimated',
   limit: measured(context.current.maxFiles),
-  note: [
+  note: sentences(
     l10n.t("A server's open files if all clients connect to it."),
     ...(context.current.maxFiles === undefined ? adviseAllowing(context, 'mntr') : []),
-  ].join(' '),
+  ),
   ...SERVER_LIMITS.fileDescriptors,
 });
 
@@ -249,12 +250,12 @@ function syncTime(context: Context): LimitDefinition {
     },
     useBasis: 'assumed',
     limit: { value: seconds, basis: isKnown ? 'measured' : 'assumed' },
-    note: [
+    note: sentences(
       l10n.t(
         "A follower's time to copy and load a snapshot, against initLimit × tickTime. Assumes a 1 Gbit/s network and a 200 MB/s disk.",
       ),
       ...(isKnown ? [] : adviseAllowing(context, 'conf')),
-    ].join(' '),
+    ),
     remedy: () => l10n.t('Raise initLimit, and restart the servers one at a time.'),
   };
   return isStandalone(context)
@@ -288,13 +289,13 @@ function throughput(context: Context): LimitDefinition {
     use: requestRate,
     useBasis: peak.basis,
     limit: max === undefined ? undefined : { value: max, basis: 'estimated' },
-    note: [
+    note: sentences(
       peakText,
       testText,
       ...(test?.isLowerBound
         ? [l10n.t('Limited by this machine; the servers may be faster.')]
         : []),
-    ].join(' '),
+    ),
     ...SERVER_LIMITS.throughput,
   };
 }

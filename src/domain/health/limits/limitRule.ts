@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { sentences } from '../../common/joinText';
 import { DAY_MS, formatDate } from '../../common/time';
 import type { Report, Severity } from '../../findings/finding';
 import { type RuleFinding, type RuleOutcome, runRules } from '../../findings/rule';
@@ -84,12 +85,12 @@ function judge(limit: Limit, now: number, host: string | undefined): RuleFinding
             formatDate(reached.likely ?? reached.earliest),
           ),
     shortTitle: l10n.t('Near a limit'),
-    evidence: [
+    evidence: sentences(
       l10n.t('Using {0} of {1}.', qualify(text.used), qualify(text.limit)),
       ...(isDated ? [l10n.t('Forecast: {0}.', text.reached)] : []),
       ...describeTrend(limit),
       note,
-    ].join(' '),
+    ),
     remedy: [...leakCheck, remedy],
   };
 }

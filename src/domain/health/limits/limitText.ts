@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { sentences } from '../../common/joinText';
 import { formatCount, percent, valueText, wholePercent } from '../../common/numbers';
 import { formatDate } from '../../common/time';
 import type { Report } from '../../findings/finding';
@@ -96,7 +97,7 @@ export function describeLimit(entry: Limit, digits?: number): LimitText {
 
 /** Formats a number with its basis: `256 MiB (measured)`. */
 export const joinBasis = ({ text, basis }: AmountText): string =>
-  basis === '' ? text : `${text} (${basis})`;
+  basis === '' ? text : l10n.t('{0} ({1})', text, basis);
 
 export const formatShare = (share: number): string =>
   share > 0 && share < 0.01 ? '<1%' : wholePercent(share);
@@ -144,12 +145,12 @@ export const isUnknownLimit = ({ share, limit, reached }: Limit): boolean =>
  */
 export function summarizeLimits(limits: readonly Limit[]): { headline: string; detail: string } {
   const unknown = limits.filter(isUnknownLimit);
-  const [verdict, ...sentences] = answerLimits(limits);
-  if (unknown.length === 0) return { headline: verdict, detail: sentences.join(' ') };
+  const [verdict, ...parts] = answerLimits(limits);
+  if (unknown.length === 0) return { headline: verdict, detail: sentences(parts) };
   const names = unknown.map(({ title }) => title).join(' · ');
-  const detail = [...sentences, l10n.t('Not known: {0}.', names)].join(' ');
+  const detail = sentences(...parts, l10n.t('Not known: {0}.', names));
   // Only a reassuring verdict needs the caveat.
-  if (sentences.length === 0 || (limits[0]?.share ?? 0) >= 1) return { headline: verdict, detail };
+  if (parts.length === 0 || (limits[0]?.share ?? 0) >= 1) return { headline: verdict, detail };
   const headline =
     unknown.length === 1
       ? l10n.t('{0}, but 1 limit is not known', verdict)

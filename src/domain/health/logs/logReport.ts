@@ -4,8 +4,9 @@
  * ended, but never that all is well.
  */
 
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { sumOf } from '../../common/arithmetic';
+import { sentences } from '../../common/joinText';
 import { formatCount } from '../../common/numbers';
 import { formatTime, HOUR_MS, MINUTE_MS } from '../../common/time';
 import type { Finding, LogQuote, NotChecked, RemedyStep, Report } from '../../findings/finding';
@@ -243,7 +244,7 @@ function explain(finding: Finding, reason: Case | undefined, down: readonly Prog
       shortTitle: finding.shortTitle ?? finding.title,
       // The title now names the cause, which replaces any guess.
       cause: undefined,
-      evidence: `${message.cause} ${finding.evidence}`,
+      evidence: sentences(message.cause, finding.evidence),
       // The log's remedy is added only for an outage, or if the finding asked for the log. Any other
       // finding already has a specific remedy.
       remedy: mergeSteps(isOutage(finding) || asksForLog ? remedyOf(message) : [], steps),

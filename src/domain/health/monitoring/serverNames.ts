@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { commaList } from '../../common/joinText';
 import { displayName } from '../../znodes/displayName';
 import type { Member } from './ensembleSample';
 
@@ -15,12 +16,12 @@ export function nameServers(members: readonly Member[]): string {
   if (ids.length < members.length) return listAddresses(members);
   return ids.length === 1
     ? l10n.t('server {0}', ids.join())
-    : l10n.t('servers {0}', ids.join(', '));
+    : l10n.t('servers {0}', commaList(ids));
 }
 
 /** Lists the servers' addresses, escaped for display. */
 export const listAddresses = (members: readonly Member[]): string =>
-  members.map(({ address }) => displayName(address)).join(', ');
+  commaList(members.map(({ address }) => displayName(address)));
 
 export const memberAddresses = (members: readonly Member[]): string[] =>
   members.map(({ address }) => address);

@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { sentences } from '../../common/joinText';
 import type { Report } from '../../findings/finding';
 import { type RuleOutcome, runRules } from '../../findings/rule';
 import { displayName } from '../../znodes/displayName';
@@ -52,7 +53,7 @@ function dataFolder(problems: readonly FolderProblem[]): RuleOutcome[] {
   const finding: RuleOutcome = {
     severity: 'error',
     title: l10n.t('The data folder is damaged'),
-    evidence: damage.join(' '),
+    evidence: sentences(damage),
     cause: l10n.t('Possible causes: a full disk, a crash, deleted files, or an incomplete copy.'),
     remedy: LOSSY_REMEDIES.confirmedDamage(),
   };

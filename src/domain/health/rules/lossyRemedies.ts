@@ -3,7 +3,7 @@
  * order: harmless steps, a way to confirm the cause, a copy, and only then the steps that destroy.
  */
 
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import type { RemedyStep } from '../../findings/finding';
 import type { RuleStep } from '../../findings/rule';
 

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { definePlanLimits } from '../../capacity/ensemble/limitTable';
 import { hasUses, type PlanInput } from '../../capacity/inputs/inputFields';
 import { planFacts } from '../../capacity/report/plan';

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { assertNever } from '../../../base/assert';
+import * as l10n from '../../../base/l10n';
 import { formatCount } from '../../common/numbers';
 import { isUneven } from '../../health/rules/server/clientLoad';
 import type { Danger } from './danger';

@@ -1,6 +1,7 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { sum, sumOf } from '../../common/arithmetic';
 import { groupBy } from '../../common/groupBy';
+import { sentences } from '../../common/joinText';
 import { formatCount } from '../../common/numbers';
 import {
   allClients,
@@ -125,11 +126,11 @@ export function forecastRestart(
 }
 
 function checkQuorum(decision: RolloutDecision): Reason {
-  if ('reasons' in decision) return { level: decision.kind, text: decision.reasons.join(' ') };
+  if ('reasons' in decision) return { level: decision.kind, text: sentences(decision.reasons) };
   if (decision.kind === 'done')
     return { level: 'unknown', text: l10n.t('It is unknown whether a quorum would remain.') };
   return decision.step.consent
-    ? { level: 'unsafe', text: describeRisks([decision.step]).join(' ') }
+    ? { level: 'unsafe', text: sentences(describeRisks([decision.step])) }
     : { level: 'safe', text: l10n.t('The other servers are in sync and hold a quorum.') };
 }
 

@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { sentences } from '../../common/joinText';
 import type { EnsembleModel } from '../../health/monitoring/ensembleModel';
 import { hasLeader, isServerUp } from '../../rollout/election';
 import { hasMember } from '../../rollout/stages';
@@ -149,7 +150,7 @@ const whileDeciding: Handler<'deciding'> = (phase, activity, sample, now) => {
     const isLossExpected = rules.isResize && (taken.length === 0 || taken.at(-1)?.consent);
     if (isRecovery(decision) && isLossExpected) return authorize(phase, decision.step);
     const reason =
-      'reasons' in decision ? decision.reasons.join(' ') : l10n.t('The ensemble lost its quorum.');
+      'reasons' in decision ? sentences(decision.reasons) : l10n.t('The ensemble lost its quorum.');
     return fail(phase, sample, now, reason);
   }
   if (!sample.isFresh) return [phase, { kind: 'refresh' }];

@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { sentences } from '../../common/joinText';
 import { type EnsembleModel, modelEnsemble } from '../../health/monitoring/ensembleModel';
 import {
   selfReportOf,
@@ -219,7 +220,9 @@ function objectTo(judged: Record<string, JudgedClaim>) {
   const claims = Object.values(judged).map(({ claim }) => claim);
   const violated = claims.filter(({ status }) => status === 'violated');
   const open = violated.length > 0 ? violated : claims.filter(({ status }) => status === 'unknown');
-  const reasons = open.map(({ evidence, nextStep }) => [evidence, nextStep ?? []].flat().join(' '));
+  const reasons = open.map(({ evidence, nextStep }) =>
+    sentences([evidence, nextStep ?? []].flat()),
+  );
   if (open.length === 0) return undefined;
   const kind = violated.length > 0 ? ('unsafe' as const) : ('unknown' as const);
   return { kind, reasons: [...new Set(reasons)], isWaiting: open.every((one) => one.isPending) };

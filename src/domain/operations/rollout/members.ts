@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
+import { commaList } from '../../common/joinText';
 import {
   addressesOf,
   bareHost,
@@ -208,7 +209,7 @@ export function findUnexplained(
   if (disputed.length === 0) return undefined;
   return l10n.t(
     'The member lists differ about server {0}. Finish that change first. If the servers’ files agree, add conf to 4lw.commands.whitelist: without it, a leader can report an old list.',
-    [...new Set(disputed)].join(', '),
+    commaList([...new Set(disputed)]),
   );
 }
 

@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { groupBy } from '../../common/groupBy';
+import { commaList, sentences } from '../../common/joinText';
 import { hasLeader, isServerUp } from '../../rollout/election';
 import { nextStep } from '../../rollout/nextStep';
 import { hasMember, votesIn } from '../../rollout/stages';
@@ -65,8 +66,8 @@ export function describeEnsembleState(state: RolloutState): string[] {
     ...(state.some(({ status }) => status === 'leading')
       ? []
       : [l10n.t('No server that responds has a leader.')]),
-    statuses.join(' '),
-    ...(sides.length > 1 ? [sides.join(' ')] : []),
+    sentences(statuses),
+    ...(sides.length > 1 ? [sentences(sides)] : []),
   ];
 }
 
@@ -87,9 +88,9 @@ export function describeLeftOut({ skipped = [] }: RolloutGoal, isResize: boolean
     isResize
       ? l10n.t(
           'Server {0} doesn’t respond, and is left out. Check its server.N lines before you start it.',
-          skipped.join(', '),
+          commaList(skipped),
         )
-      : l10n.t('Server {0} doesn’t respond, and is left out.', skipped.join(', ')),
+      : l10n.t('Server {0} doesn’t respond, and is left out.', commaList(skipped)),
   ];
 }
 
@@ -105,7 +106,7 @@ export function describeDegraded(
   return [
     l10n.t(
       'Server {0} is down, and is left out. A quorum remains during each step, but another failure may stop the ensemble.',
-      skipped.join(', '),
+      commaList(skipped),
     ),
   ];
 }
@@ -115,7 +116,7 @@ export function describeRisks(steps: readonly RolloutStep[]): string[] {
   const recovery = steps.find(({ consent }) => consent === 'recovery');
   const outages = steps.filter(({ consent }) => consent === 'outage');
   const [first, second] = outages;
-  const labels = [...new Set(outages.map(({ label }) => label))].join(', ');
+  const labels = commaList([...new Set(outages.map(({ label }) => label))]);
   const risks: string[] = [];
   if (recovery) {
     risks.push(
@@ -162,7 +163,7 @@ export function listMissing(
 
 /** Says what to do in the state that a rollout stopped in, the most urgent first. */
 export function describeWayOut(state: RolloutState, goal: RolloutGoal): string[] {
-  const name = (servers: RolloutState): string => servers.map(({ label }) => label).join(', ');
+  const name = (servers: RolloutState): string => commaList(servers.map(({ label }) => label));
   const missing = listMissing(state, goal).filter(({ id, list }) => id !== goal.replaced || list);
   const leader = state.find(({ status }) => status === 'leading');
   const members = leader?.list && [...leader.list, ...goal.membership];

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { type ApplicationTree, below } from '../../applications/common/applicationTree';
 import { distinct, type Group, listGroups } from '../../applications/common/groups';
 import { facts, listNames } from '../../applications/common/text';
@@ -20,6 +20,7 @@ import {
   type ServiceUrl,
 } from '../../applications/dubbo/serviceUrl';
 import { sumOf } from '../../common/arithmetic';
+import { sentences } from '../../common/joinText';
 import { formatCount } from '../../common/numbers';
 import { isProblems } from '../../common/problem';
 import { encodeUtf8 } from '../../common/textCoding';
@@ -113,14 +114,14 @@ export async function readDubboRing(
       tree.unreadable.length === 0;
     const isKnown = release.hashing === 'method' && basis.kind === 'exact' && isComplete;
     const owners = isKnown && describeMethodOwners(calls, program, ring.members);
-    return { ...ring, members: [], message: facts(release.text, owners).join(' ') };
+    return { ...ring, members: [], message: sentences(facts(release.text, owners)) };
   }
   return {
     ...ring,
     program,
     basis: isHashed
       ? {
-          text: `${release.text} ${basis.text}`,
+          text: sentences(release.text, basis.text),
           kind: release.kind === 'exact' ? basis.kind : release.kind,
         }
       : basis,

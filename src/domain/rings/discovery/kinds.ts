@@ -1,8 +1,9 @@
-import * as l10n from '@vscode/l10n';
 import type { JsonObject } from '../../../base/json';
+import * as l10n from '../../../base/l10n';
 import { APPLICATIONS } from '../../applications/applications';
 import { field, readObject } from '../../applications/common/json';
 import type { ChildInput, MemberDraft, MemberFormat } from '../../applications/common/memberFormat';
+import { commaList } from '../../common/joinText';
 import { invalid, isProblems, type Result } from '../../common/problem';
 import { decodeUtf8 } from '../../common/textCoding';
 import { parseAddress, toAddress } from '../../znodes/connection/address';
@@ -24,7 +25,7 @@ function parseJson({ data }: ChildInput): Result<MemberDraft> {
   const address = findAddress(object);
   if (address === undefined) {
     return invalid(
-      l10n.t('neither host:port nor a host and "port" in any of {0}', ADDRESS_FIELDS.join(', ')),
+      l10n.t('neither host:port nor a host and "port" in any of {0}', commaList(ADDRESS_FIELDS)),
     );
   }
   return {

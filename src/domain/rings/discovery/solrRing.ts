@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { type ApplicationTree, below, malformed } from '../../applications/common/applicationTree';
 import { facts, listNames } from '../../applications/common/text';
 import {

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { encodeUtf8 } from '../../common/textCoding';
 import { formatIpAddress, parseIpAddress } from '../../znodes/connection/address';
 import { displayName } from '../../znodes/displayName';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { percent } from '../../common/numbers';
 
 /** How a server's share compares with its fair share. */

@@ -1,6 +1,7 @@
-/** Explains how much of the hash space a change moves, for the ring page, its export and `zkw ring move`. */
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { greatestCommonDivisor, sum } from '../../common/arithmetic';
+/** Explains how much of the hash space a change moves, for the ring page, its export and `zkw ring move`. */
+import { commaList } from '../../common/joinText';
 import { displayName } from '../../znodes/displayName';
 import { sharePercent } from './loadLevel';
 import { matchServers } from './matchServers';
@@ -97,7 +98,7 @@ export function describeMovement({ unknown, moved, error, causes }: ExplainedMov
   return l10n.t(
     '{0} of the hash space moves: {1}.',
     error > 0 ? `${sharePercent(moved)} ± ${sharePercent(error)}` : sharePercent(moved),
-    texts.length > 0 ? l10n.t('{0}, and {1}', texts.join(', '), last) : last,
+    texts.length > 0 ? l10n.t('{0}, and {1}', commaList(texts), last) : last,
   );
 }
 

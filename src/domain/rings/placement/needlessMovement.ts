@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { sumOf } from '../../common/arithmetic';
+import { commaList } from '../../common/joinText';
 import { isProblems } from '../../common/problem';
 import { createPlacement } from './createPlacement';
 import { matchServers } from './matchServers';
@@ -121,5 +122,5 @@ const MAX_LISTED = 20;
 
 const formatList = (texts: readonly string[]): string =>
   texts.length > MAX_LISTED
-    ? l10n.t('{0} and {1} more', texts.slice(0, MAX_LISTED).join(', '), texts.length - MAX_LISTED)
-    : texts.join(', ');
+    ? l10n.t('{0} and {1} more', commaList(texts.slice(0, MAX_LISTED)), texts.length - MAX_LISTED)
+    : commaList(texts);

@@ -1,8 +1,9 @@
+import * as l10n from '../../../base/l10n';
 /**
  * Magnifies the part of a lookup that decides one key. Everything is read from the structure that
  * places keys, so the marks and the rule are enough to work out the owner by hand.
  */
-import * as l10n from '@vscode/l10n';
+import { sentences } from '../../common/joinText';
 import { toHex32 } from './hashes/limbs';
 import { type Jump, jumpBucket } from './lookup/jump';
 import { NO_OWNER } from './lookup/lookup';
@@ -235,13 +236,11 @@ function magnifyPoints(
   return {
     kind: 'points',
     isNearest: ring.search === 'nearest',
-    rule: [
+    rule: sentences(
       describeSearch(ring),
       wraps && l10n.t('Here, the ring wraps around.'),
       !shown.placement.servers.every(isUp) && l10n.t('Servers that are down have no points.'),
-    ]
-      .filter(Boolean)
-      .join(' '),
+    ),
     key: { at: 0.5, label: formatPosition(origin, ring.bits) },
     marks: placed.map(({ at, point: { server, position, change } }) => ({
       at,
@@ -350,7 +349,7 @@ function magnifyTable(
   const rule = describeTable(placement, cells.length);
   return {
     ...layOutSlots(slots, { start, end }, (slot) => rows[cells[slot] ?? -1]),
-    rule: retries.length > 0 ? `${rule} ${retry}` : rule,
+    rule: retries.length > 0 ? sentences(rule, retry) : rule,
   };
 }
 

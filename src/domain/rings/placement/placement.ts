@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { sum, sumOf } from '../../common/arithmetic';
 import { wholePercent } from '../../common/numbers';
 import type { Result } from '../../common/problem';

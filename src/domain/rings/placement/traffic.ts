@@ -1,5 +1,5 @@
 /** A list of keys with repeats is traffic. The ring page and `zkw` both count and judge it here. */
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { displayName } from '../../znodes/displayName';
 import { FAIR_RANGE, levelOf, ratioOf, sharePercent } from './loadLevel';
 

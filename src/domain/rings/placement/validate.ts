@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { commaList } from '../../common/joinText';
 import type { Problem, Result } from '../../common/problem';
 import { NO_OWNER } from './lookup/lookup';
 import { isUp, nameOf } from './members';
@@ -46,7 +47,7 @@ function validateValue(spec: PresetOption, value: OptionValue): string | undefin
     return l10n.t('"{0}" must be a whole number from {1} to {2}.', spec.name, minimum, maximum);
   }
   if (spec.values !== undefined && !spec.values.includes(String(value))) {
-    return l10n.t('"{0}" must be one of {1}.', spec.name, spec.values.join(', '));
+    return l10n.t('"{0}" must be one of {1}.', spec.name, commaList(spec.values));
   }
   return undefined;
 }

@@ -1,6 +1,7 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { TAG } from '../../applications/dubbo/balancing';
 import { sumOf } from '../../common/arithmetic';
+import { sentences } from '../../common/joinText';
 import { parseAddress } from '../../znodes/connection/address';
 import type { Budget } from './budget';
 import { DEFAULTS, type Section } from './dubboSections';
@@ -113,7 +114,7 @@ function toRing(target: Target, find: FindSection, budget: Budget): RingOrReason
   if (loadbalance !== undefined && loadbalance !== 'consistenthash') {
     if (!NOT_HASHED.test(loadbalance)) return unsupported(`loadbalance ${loadbalance}`);
     const { reason } = notHashed(loadbalance);
-    return notInFile(`${reason} ${describeDefault(placeholders[0] ?? '')}`);
+    return notInFile(sentences(reason, describeDefault(placeholders[0] ?? '')));
   }
   const options = nodes === undefined ? {} : { 'hash.nodes': Number(nodes) };
   if (url === '' || REGISTRY_URL.test(url)) {
@@ -182,5 +183,5 @@ function describeRegistry({ address, parameters }: RegistryLink, { kind }: Secti
       ? l10n.t('Its providers are in a registry that this file does not name.')
       : l10n.t('Its providers are in the registry {0}.', quote(shown));
   if (/^(?!zookeeper)\w+:\/\//.test(shown)) return where;
-  return `${where} ${l10n.t('Use Show Hash Ring on their providers znode.')}`;
+  return sentences(where, l10n.t('Use Show Hash Ring on their providers znode.'));
 }

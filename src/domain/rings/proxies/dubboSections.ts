@@ -1,6 +1,6 @@
-/** Reads Dubbo's settings from Spring XML, YAML and properties files into one shape. */
-import * as l10n from '@vscode/l10n';
 import { SaxesParser } from 'saxes';
+/** Reads Dubbo's settings from Spring XML, YAML and properties files into one shape. */
+import * as l10n from '../../../base/l10n';
 import type { Budget } from './budget';
 import { MalformedFileError } from './reasons';
 import type { YamlNode } from './yamlTree';

@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { sentences } from '../../common/joinText';
 import { isIpAddress } from '../../znodes/connection/address';
 import { parseBalance } from '../placement/presets/haproxyKeys';
 import { splitHostPort } from '../placement/presets/vnodes';
@@ -218,7 +219,7 @@ function findReason({ settings, servers, isTemplate, hasDefaults }: Backend): No
     const reason = l10n.t('It has no balance line, and the default does not hash keys.');
     return hasDefaults
       ? { cause: 'notHashed', reason }
-      : notInFile(`${reason} ${describeMissingDefaults()}`);
+      : notInFile(sentences(reason, describeMissingDefaults()));
   }
   const [method, hash = 'sdbm'] = settings.get('hash-type')?.split(' ') ?? ['map-based'];
   const [, slots] = settings.get('server-template')?.split(' ') ?? [];

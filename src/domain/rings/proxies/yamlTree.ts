@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { EVENT_ID, getScalarValue, parseEvents, YAMLException } from 'js-yaml';
+import * as l10n from '../../../base/l10n';
 import type { Budget } from './budget';
 import { MalformedFileError } from './reasons';
 

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { choice, flag, group, optional, text, whole } from '../../common/fields/fields';
 import { readField } from '../../common/fields/readField';
 import { isProblems, joinMessages } from '../../common/problem';

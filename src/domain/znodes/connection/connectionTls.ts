@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { flag, group, optional, text } from '../../common/fields/fields';
 import type { ConnectionProfile, TlsSettings } from './connection';
 

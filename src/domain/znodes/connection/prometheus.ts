@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { group, text } from '../../common/fields/fields';
 
 /** Where an ensemble's metrics are stored. Credentials are in SecretStorage. */

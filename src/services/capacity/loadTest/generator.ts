@@ -1,6 +1,6 @@
 import { createHistogram, performance as thread } from 'node:perf_hooks';
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
+import * as l10n from '../../../base/l10n';
 import type { LoadZnodes, PreparedRequest } from './loadZnodes';
 
 export interface LoadRates {

@@ -1,11 +1,12 @@
 // Turns a plan into a load test, and compares the outcome with the plan.
 
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { COMMIT_LOG_COUNT } from '../../../domain/capacity/ensemble/heap';
 import { requestMixOf } from '../../../domain/capacity/load/zooKeeperLoad';
 import { countTestedWatchers } from '../../../domain/capacity/plan/calibration';
 import { evaluateGrown } from '../../../domain/capacity/plan/headroom';
 import { type PlanFacts, readPlanFacts } from '../../../domain/capacity/report/plan';
+import { sentences } from '../../../domain/common/joinText';
 import { short, significant } from '../../../domain/common/numbers';
 import { isProblems } from '../../../domain/common/problem';
 import { describeCommitLog } from '../../znodes/changes/commitLog';
@@ -72,7 +73,7 @@ export function plannedWriteLatency({ input, computed }: PlanFacts, multiple: nu
 export function describeSteppedOutcome(facts: PlanFacts, outcome: SteppedOutcome): string {
   const measured = outcome.loadTest?.points.find(({ multiple }) => multiple === 1);
   const planned = measured && plannedWriteLatency(facts, 1);
-  return [
+  return sentences(
     describeMultiple(outcome),
     describeEnd(outcome, facts.input.ensemble.writeGoalMs),
     planned &&
@@ -81,9 +82,7 @@ export function describeSteppedOutcome(facts: PlanFacts, outcome: SteppedOutcome
         short(measured.medianMs),
         short(planned.p50Ms),
       ),
-  ]
-    .filter(Boolean)
-    .join(' ');
+  );
 }
 
 function describeMultiple({ loadTest, steps }: SteppedOutcome): string {

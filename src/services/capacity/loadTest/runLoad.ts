@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
+import * as l10n from '../../../base/l10n';
 import type { Throughput } from '../../../domain/capacity/plan/throughput';
+import { commaList } from '../../../domain/common/joinText';
 import { isProblems } from '../../../domain/common/problem';
 import { childPath, ROOT, type ZPath } from '../../../domain/znodes/path';
 import { parseDynamicConfig } from '../../../zk/admin/dynamicConfig';
@@ -35,7 +36,7 @@ export async function findLeftovers(client: Pick<ZkReader, 'getChildren'>): Prom
 export const describeLeftovers = (paths: readonly ZPath[]): string =>
   l10n.t(
     'Another load test left {0} behind. Delete it unless that test is running.',
-    paths.join(', '),
+    commaList(paths),
   );
 
 /**

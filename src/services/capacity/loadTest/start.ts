@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import type { Texts } from '../../../domain/common/language';
 import type { ClientOptions } from '../../../zk/api/clientOptions';

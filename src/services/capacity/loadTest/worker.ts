@@ -1,6 +1,6 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
+import * as l10n from '../../../base/l10n';
 import { setLanguage } from '../../../domain/common/language';
 import { short } from '../../../domain/common/numbers';
 import { createNodeClient } from '../../../zk/engine/nodeClient';

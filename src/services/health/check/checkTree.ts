@@ -1,6 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
 import { abortable } from '../../../base/async';
+import * as l10n from '../../../base/l10n';
+import { commaList } from '../../../domain/common/joinText';
 import { formatCount } from '../../../domain/common/numbers';
 import type { Report } from '../../../domain/findings/finding';
 import { mergeReports } from '../../../domain/findings/report';
@@ -265,5 +266,5 @@ const MAX_NAMED_PATHS = 3;
 
 function listPaths(paths: readonly ZPath[]): string {
   const named = paths.slice(0, MAX_NAMED_PATHS).map((path) => displayName(path, 100));
-  return [...named, ...(paths.length > named.length ? ['…'] : [])].join(', ');
+  return commaList([...named, ...(paths.length > named.length ? ['…'] : [])]);
 }

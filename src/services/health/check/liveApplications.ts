@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { DisposableStore, toDisposable, type Disposable } from '../../../base/disposable';
 import { Emitter } from '../../../base/event';
+import * as l10n from '../../../base/l10n';
 import type { Description } from '../../../domain/applications/application';
 import { ApplicationTree } from '../../../domain/applications/common/applicationTree';
 import { describeZnode, MAX_ROW_READS } from '../../../domain/applications/describe';

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, isAbsolute, join } from 'node:path';
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { isProblems, joinMessages } from '../../../domain/common/problem';
 import {

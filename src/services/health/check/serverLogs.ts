@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import type { NotChecked, Report } from '../../../domain/findings/finding';
 import { mergeReports, reportGaps } from '../../../domain/findings/report';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { ApplicationTree } from '../../../domain/applications/common/applicationTree';
 import { adoptPlan, type RunningEnsemble } from '../../../domain/health/adoption/adoptPlan';

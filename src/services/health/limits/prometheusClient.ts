@@ -1,7 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
 import { Limiter } from '../../../base/async';
 import { isObject, tryParseJson } from '../../../base/json';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { bytes, MIB, short } from '../../../domain/common/numbers';
 import type { HistoryPoint } from '../../../domain/health/forecast/dailyPeaks';

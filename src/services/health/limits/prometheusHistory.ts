@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { groupBy } from '../../../domain/common/groupBy';
+import { commaList } from '../../../domain/common/joinText';
 import { formatCount } from '../../../domain/common/numbers';
 import { DAY_MS, HOUR_MS } from '../../../domain/common/time';
 import type { HistoryPoint } from '../../../domain/health/forecast/dailyPeaks';
@@ -65,7 +66,7 @@ export async function detectExporter(
       'Prometheus at {0} has no ZooKeeper metrics for {1}. Check the selector, and that it scrapes one of: {2}.',
       client.host,
       displayName(`{${matchers.join()}}`),
-      EXPORTERS.map(({ title }) => title).join(', '),
+      commaList(EXPORTERS.map(({ title }) => title)),
     ),
   );
 }

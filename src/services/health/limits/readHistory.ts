@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { DAY_MS } from '../../../domain/common/time';
 import type { LimitInput } from '../../../domain/health/limits/definitions';
 import { isNearLoadTest, withoutTraffic } from '../../../domain/health/limits/peakLoad';

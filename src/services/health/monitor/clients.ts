@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import type {
   ClientSession,
@@ -171,7 +171,7 @@ async function queryFourLetterWord<T>(
   } catch (error) {
     options.signal?.throwIfAborted();
     const { reason, ...refusal } = toRefusal(word, error);
-    const where = refusal.remedy ? `${address}: ${reason}` : reason;
+    const where = refusal.remedy ? l10n.t('{0}: {1}', address, reason) : reason;
     return { kind: 'refused', refusal: { ...refusal, reason: where } };
   }
 }

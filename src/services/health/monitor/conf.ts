@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import type { QueryResult } from '../../../domain/health/monitoring/observations';
 import type { KnownServer } from '../../../zk/admin/dynamicConfig';
 import { sendFourLetterWord } from '../../../zk/admin/fourLetterWords';

@@ -1,7 +1,7 @@
 import { BlockList, isIPv6 } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import * as l10n from '@vscode/l10n';
 import { within } from '../../../base/async';
+import * as l10n from '../../../base/l10n';
 import { formatCount, MIB } from '../../../domain/common/numbers';
 import { trackDiskGrowth } from '../../../domain/health/monitoring/details';
 import { type ServerDetails, knownValue } from '../../../domain/health/monitoring/observations';

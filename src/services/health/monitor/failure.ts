@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { codeOf, messageOf } from '../../../base/assert';
+import * as l10n from '../../../base/l10n';
 import type { FailureReason, Failure } from '../../../domain/health/monitoring/ensembleSample';
 import { displayName } from '../../../domain/znodes/displayName';
 import type { ConnectionState } from '../../../zk/api/client';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { SLOW_COMMIT } from '../../../domain/findings/thresholds';
 import type { OpenedSelfReport, SelfReport } from '../../../domain/health/monitoring/selfReport';
 import { displayName } from '../../../domain/znodes/displayName';

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
+import * as l10n from '../../../base/l10n';
 import type { ServerRefusal, ServerRemedy } from '../../../domain/health/monitoring/ensembleSample';
 import type { FourLetterWord } from '../../../zk/admin/fourLetterWords';
 import { ServerCommandError } from '../../../zk/api/serverCommandError';

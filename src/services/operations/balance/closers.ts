@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { isIPv6 } from 'node:net';
-import * as l10n from '@vscode/l10n';
 import { within } from '../../../base/async';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { groupBy } from '../../../domain/common/groupBy';
 import { clientHost } from '../../../domain/health/monitoring/clientSurvey';

@@ -1,7 +1,7 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { type Command, isPlainHost } from '../../../domain/operations/balance/closeCommand';
 import type { RolloutProgress, RolloutRow } from '../../../domain/operations/rollout/progress';

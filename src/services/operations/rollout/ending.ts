@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { sentences } from '../../../domain/common/joinText';
 import { formatLongTime } from '../../../domain/common/numbers';
 import { planRebalance } from '../../../domain/operations/balance/rebalancePlan';
 import { formatLoads } from '../../../domain/operations/balance/rebalanceText';
@@ -51,7 +52,7 @@ export async function findFollowUp(
   if (!plan || plan.moves.length === 0) return undefined;
   const loads = l10n.t('Connections: {0}', formatLoads(plan, 'before'));
   return {
-    text: `${l10n.t('Clients don’t move back to a restarted server by themselves.')} ${loads}`,
+    text: sentences(l10n.t('Clients don’t move back to a restarted server by themselves.'), loads),
   };
 }
 

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
 import { abortable } from '../../../base/async';
+import * as l10n from '../../../base/l10n';
 import { quoteLine } from '../../../domain/health/logs/logLine';
 import { reportLogs } from '../../../domain/health/logs/logReport';
 import { scanLog } from '../../health/check/scanLog';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import type { RolloutProgress } from '../../../domain/operations/rollout/progress';
 import { voterIds } from '../../../domain/rollout/stages';

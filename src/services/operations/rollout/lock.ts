@@ -1,9 +1,10 @@
 import { hostname, userInfo } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
 import { isObject, tryParseJson } from '../../../base/json';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
+import { sentences } from '../../../domain/common/joinText';
 import { formatTime } from '../../../domain/common/time';
 import { PERMISSIONS } from '../../../domain/znodes/acl';
 import { displayName } from '../../../domain/znodes/displayName';
@@ -146,7 +147,10 @@ export class RolloutLock {
   }
 
   private async waive(cause: string): Promise<undefined> {
-    const risk = `${cause} ${l10n.t('Without it, nothing stops a second rollout from taking the quorum down.')}`;
+    const risk = sentences(
+      cause,
+      l10n.t('Without it, nothing stops a second rollout from taking the quorum down.'),
+    );
     if (this.state !== 'waived' && !(await this.options.askConsent?.('unlocked', risk)))
       throw new UserError(risk);
     this.state = 'waived';

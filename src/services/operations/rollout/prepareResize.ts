@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
+import { sentences } from '../../../domain/common/joinText';
 import type { ServerLine } from '../../../domain/common/serverLine';
 import { isSimulated } from '../../../domain/health/monitoring/ensembleSample';
 import { unknownMembers } from '../../../domain/health/rules/claims/access';
@@ -146,7 +147,7 @@ async function survey({ sampler, signal = new AbortController().signal }: Resize
     const advice = 'nextStep' in judgment ? judgment.nextStep : '';
     throw new UserError(
       observer.model.hasQuorum
-        ? `${judgment.evidence} ${advice}`
+        ? sentences(judgment.evidence, advice)
         : l10n.t(
             'The ensemble has no leader. Start the servers that are down, with unchanged files.',
           ),

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { isWildcardAddress, type ServerLine } from '../../../domain/common/serverLine';
 import { isSilent, memberAt } from '../../../domain/health/monitoring/ensembleSample';

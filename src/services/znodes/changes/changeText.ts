@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import { assertNever } from '../../../base/assert';
+import * as l10n from '../../../base/l10n';
 import { formatCount } from '../../../domain/common/numbers';
 import { displayName, summarizePaths } from '../../../domain/znodes/displayName';
 import { parentPath, type ZPath } from '../../../domain/znodes/path';

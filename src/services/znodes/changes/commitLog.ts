@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { COMMIT_LOG_COUNT } from '../../../domain/capacity/ensemble/heap';
 import { sumOf } from '../../../domain/common/arithmetic';
 import { bytes } from '../../../domain/common/numbers';

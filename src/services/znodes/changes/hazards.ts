@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import type { Hazard, PlannedChange } from '../../../domain/applications/common/hazard';
 import { findHazards } from '../../../domain/applications/guards';
 import { displayName } from '../../../domain/znodes/displayName';

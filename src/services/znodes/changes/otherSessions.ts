@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import type { Hazard } from '../../../domain/applications/common/hazard';
-import { listNames, sentences } from '../../../domain/applications/common/text';
+import { listNames } from '../../../domain/applications/common/text';
 import { classifyEphemeral } from '../../../domain/applications/curator/contenders';
 import { groupBy } from '../../../domain/common/groupBy';
+import { sentences } from '../../../domain/common/joinText';
 import { displayName, summarizePaths } from '../../../domain/znodes/displayName';
 import { formatSessionId } from '../../../domain/znodes/format';
 import { parseSequence } from '../../../domain/znodes/names';

@@ -1,7 +1,8 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import type { Hazard } from '../../../domain/applications/common/hazard';
 import { sumOf } from '../../../domain/common/arithmetic';
+import { sentences } from '../../../domain/common/joinText';
 import type { ZPath } from '../../../domain/znodes/path';
 import type { RateLimiter } from '../../../zk/api/rateLimiter';
 import { estimateJournalBytes, type ChangeKind, type UndoWriter } from '../undo/journal';
@@ -90,7 +91,7 @@ export async function reviewChange<Outcome extends WriteCounts>(
   const oversized = changes.refused.filter(({ why }) => why === 'tooLarge');
   // One setting fixes this, so don't leave a partial copy. An undo restores what it can.
   if (oversized.length > 0 && plan.kind !== 'restore') {
-    throw new UserError([l10n.t('Nothing was changed.'), ...describeRefusals(oversized)].join(' '));
+    throw new UserError(sentences(l10n.t('Nothing was changed.'), ...describeRefusals(oversized)));
   }
   const count = changes.creates.length + changes.updates.length + changes.deletes.length;
   const verdict = await checkHazards(

@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import type { Hazard } from '../../../domain/applications/common/hazard';
+import { sentences } from '../../../domain/common/joinText';
 import { bytes, formatCount } from '../../../domain/common/numbers';
 import { PERMISSIONS } from '../../../domain/znodes/acl';
 import { describeGrantee, describePermissions } from '../../../domain/znodes/aclText';
@@ -31,7 +32,7 @@ export function describeHazards(hazards: readonly Hazard[]): string[] {
   const isLoss = ({ severity }: Hazard): number => Number(severity === 'dataLoss');
   return hazards
     .toSorted((a, b) => isLoss(b) - isLoss(a))
-    .map(({ effect, remedy }) => `${effect} ${remedy}`);
+    .map(({ effect, remedy }) => sentences(effect, remedy));
 }
 
 /** The side effects and refusals that the checks found, one per line. Hazards and undo are separate. */

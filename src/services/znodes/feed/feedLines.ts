@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { formatContenderId } from '../../../domain/applications/curator/contenderId';
 import { formatCount } from '../../../domain/common/numbers';
 import { displayName } from '../../../domain/znodes/displayName';

@@ -4,7 +4,7 @@
  * and `domain/znodes/connection/protection.ts` decides which flags carry over or that the user must
  * be asked. Every write waits for that decision in `Writer.checkEnsemble`.
  */
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { compareData, type EnsembleIdentity } from '../../../domain/znodes/connection/identity';
 import { ROOT } from '../../../domain/znodes/path';

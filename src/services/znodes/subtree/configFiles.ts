@@ -4,9 +4,9 @@
  * Numbers and booleans stay as they are written.
  */
 
-import * as l10n from '@vscode/l10n';
 import { FAILSAFE_SCHEMA, loadAll, mergeTag, nullCoreTag, YAMLException } from 'js-yaml';
 import { isObject, tryParseJson } from '../../../base/json';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import {
   hasMalformedEscape,

@@ -1,6 +1,6 @@
 import { createContext, Script, type Context } from 'node:vm';
-import * as l10n from '@vscode/l10n';
 import { codeOf } from '../../../base/assert';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { formatCount } from '../../../domain/common/numbers';
 import { decodeUtf8, encodeUtf8 } from '../../../domain/common/textCoding';

@@ -17,8 +17,8 @@
  */
 
 import { createHash } from 'node:crypto';
-import * as l10n from '@vscode/l10n';
 import { isObject } from '../../../base/json';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { decodeTextFile } from '../../../domain/common/textFile';
 import type { AclEntry } from '../../../domain/znodes/acl';

@@ -1,8 +1,8 @@
 /** Reads the exports of ZooNavigator, ZooKeeper Viewer, zk_shell and zkui. None marks ephemeral znodes. */
 
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
 import { isObject } from '../../../base/json';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { encodeUtf8 } from '../../../domain/common/textCoding';
 import { ALL_PERMISSIONS, OPEN_ACL, PERMISSIONS, type AclEntry } from '../../../domain/znodes/acl';

@@ -3,8 +3,8 @@
 import { constants, type Dirent } from 'node:fs';
 import { lstat, readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import * as l10n from '@vscode/l10n';
 import { codeOf } from '../../../base/assert';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { isPublicAcl, type AclEntry } from '../../../domain/znodes/acl';
 import { sortNames } from '../../../domain/znodes/names';

@@ -3,7 +3,7 @@
  * these files, and always start in the first column, where no line of a value can start.
  */
 
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { escapeUnit } from '../../../domain/common/escape';
 import { formatZxid } from '../../../domain/znodes/format';

@@ -16,9 +16,9 @@
  * `acl` inherits the ACL above it, if there is one. `treeComments.ts` describes the comment lines.
  */
 
-import * as l10n from '@vscode/l10n';
 import { binaryTag, dump, FAILSAFE_SCHEMA, load, nullCoreTag, YAMLException } from 'js-yaml';
 import { isObject } from '../../../base/json';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { decodeUtf8, encodeUtf8 } from '../../../domain/common/textCoding';
 import { compareInTree } from '../../../domain/znodes/names';

@@ -5,8 +5,8 @@
 
 import { appendFile, lstat, mkdir, open, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import * as l10n from '@vscode/l10n';
 import { codeOf } from '../../../base/assert';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { isPublicAcl } from '../../../domain/znodes/acl';
 import { baseName, isWithin, parentPath, ROOT, type ZPath } from '../../../domain/znodes/path';

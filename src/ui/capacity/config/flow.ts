@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import type { ConfigTarget } from '../../../domain/capacity/config/common/file';
 import { type ConfigChanges, configChanges } from '../../../domain/capacity/config/configChanges';
@@ -9,6 +9,7 @@ import { parsePlanHost } from '../../../domain/capacity/inputs/hosts';
 import { parsePlan } from '../../../domain/capacity/plan/document';
 import { changeInputs } from '../../../domain/capacity/plan/edit';
 import type { PlanFacts } from '../../../domain/capacity/report/plan';
+import { commaList, sentences } from '../../../domain/common/joinText';
 import { isProblems } from '../../../domain/common/problem';
 import { hostText } from '../../../domain/common/serverLine';
 import { expectNextPrompt } from '../../shared/prompts/answeredPrompt';
@@ -153,7 +154,7 @@ async function computeChanges(
   const found = await configChanges(facts, options, (paths) => readIn(folder, base, paths));
   if (isProblems(found)) {
     const texts = found.map(({ where, message }) => `${at(where)}: ${message}`);
-    throw new UserError(l10n.t('Nothing was written. {0}', texts.join(' ')));
+    throw new UserError(l10n.t('Nothing was written. {0}', sentences(texts)));
   }
   return {
     changes: found.changes.map((change) => ({ ...change, path: at(change.path) })),
@@ -221,7 +222,7 @@ function missedItems({ plan }: PlanFacts) {
   return [
     {
       label: l10n.t('This plan needs a change'),
-      detail: missed.map(({ label }) => label).join(', '),
+      detail: commaList(missed.map(({ label }) => label)),
     },
   ];
 }
@@ -250,7 +251,7 @@ function nothingText(changes: readonly FileChange[], skipped: readonly string[])
     changes.length === 0
       ? l10n.t('This plan has nothing to write for that choice.')
       : l10n.t('Nothing to write: all {0} files already match the plan.', same);
-  return skipped.length === 0 ? text : `${text} ${skippedText(skipped)}`;
+  return skipped.length === 0 ? text : sentences(text, skippedText(skipped));
 }
 
 /** Summarizes the written and skipped files. */
@@ -260,8 +261,8 @@ function doneText(count: number, folder: string, skipped: readonly string[]): st
     count === 1
       ? l10n.t('1 file written to the folder {0}.', where)
       : l10n.t('{0} files written to the folder {1}.', count, where);
-  return skipped.length === 0 ? text : `${text} ${skippedText(skipped)}`;
+  return skipped.length === 0 ? text : sentences(text, skippedText(skipped));
 }
 
 const skippedText = (paths: readonly string[]): string =>
-  l10n.t('Skipped (not generated from a plan): {0}.', paths.join(', '));
+  l10n.t('Skipped (not generated from a plan): {0}.', commaList(paths));

@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { messageOf } from '../../../base/assert';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { escapesFolder } from '../../../domain/capacity/config/common/inside';
 import type { FileChange } from '../../../domain/capacity/config/merge/merge';

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { defaultEnsembleName } from '../../../domain/capacity/config/common/names';
 import { type Deployment, DEPLOYMENT_TARGETS } from '../../../domain/capacity/config/deployment';

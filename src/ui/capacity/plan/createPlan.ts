@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import * as l10n from '../../../base/l10n';
 import { PlanCommands } from '../../shared/host/contributions';
 import { showOrOffer } from '../../shared/host/focus';
 import { expectNextPrompt } from '../../shared/prompts/answeredPrompt';

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import * as l10n from '../../../base/l10n';
 import { nameFrom } from '../../../domain/capacity/config/common/names';
 import type { EnsembleInput } from '../../../domain/capacity/inputs/inputFields';
 import { isProblems } from '../../../domain/common/problem';

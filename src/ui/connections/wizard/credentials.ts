@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { commaList } from '../../../domain/common/joinText';
 import { hasLogin } from '../../../domain/znodes/connection/connection';
 import { isServerPrincipal } from '../../../domain/znodes/connection/connectionEntry';
 import { computeBinding, type Login } from '../../shared/host/secrets';
@@ -62,7 +63,7 @@ async function editLogins(wizard: Wizard): Promise<void> {
     const users = draft.logins.map(({ user }) => user);
     const choice = await ui.pick<'done' | 'add' | { remove: string }>({
       ...header,
-      placeholder: l10n.t('Users: {0}. Their permissions are combined.', users.join(', ')),
+      placeholder: l10n.t('Users: {0}. Their permissions are combined.', commaList(users)),
       active: 'done',
       items: [
         { label: l10n.t('Continue'), icon: 'arrow-right', value: 'done' },

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { gatewayOf, type AddressMap } from '../../../domain/znodes/connection/addressMap';
 import {
   hasLogin,

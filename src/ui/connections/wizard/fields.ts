@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { isProblems } from '../../../domain/common/problem';
 import { gatewayOf } from '../../../domain/znodes/connection/addressMap';
 import {
@@ -105,7 +105,7 @@ function listFields(wizard: Wizard): PickItem<WizardField>[] {
 function describeAuth({ draft: { method, logins } }: Wizard): string {
   const label = findLabel(methodItems(), method);
   const users = hasLogin(method) ? logins.map(({ user }) => user).join(', ') : '';
-  return users === '' ? label : `${label} (${users})`;
+  return users === '' ? label : l10n.t('{0} ({1})', label, users);
 }
 
 function findLabel<T>(items: readonly PickItem<T>[], value: T): string {

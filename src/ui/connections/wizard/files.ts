@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { locateFile } from '../../../domain/znodes/connection/connectionTls';
 import { checkFiles, readKeyMaterial, validateFile } from '../../../zk/transport/certificateFiles';
 import { outdatedStoreError } from '../../../zk/transport/pkcs12';

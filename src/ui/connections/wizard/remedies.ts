@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { isProblems } from '../../../domain/common/problem';
 import { gatewayOf } from '../../../domain/znodes/connection/addressMap';
 import type { ConnectFailure } from '../../../zk/api/connectFailure';

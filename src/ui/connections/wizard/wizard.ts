@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { sshHostOf } from '../../../domain/znodes/connection/addressMap';
 import type { Secret } from '../../shared/host/secrets';
 import { Canceled, ButtonPressed } from '../../shared/prompts/prompter';

@@ -1,6 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import { abortable } from '../../../base/async';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
+import { commaList, sentences } from '../../../domain/common/joinText';
 import { capitalize } from '../../../domain/common/language';
 import { formatCount } from '../../../domain/common/numbers';
 import { isProblems, joinMessages } from '../../../domain/common/problem';
@@ -113,7 +114,7 @@ export async function rebalanceClients(context: RebalanceContext): Promise<void>
               l10n.t('Runs: {0}', `${choice.prefix.join(' ')} ss -K …`),
               l10n.t(
                 'On these hosts and ports: {0}',
-                displayName(choice.listeners.join(', '), Infinity),
+                displayName(commaList(choice.listeners), Infinity),
               ),
             ]
           : []),
@@ -241,7 +242,7 @@ async function run(
   const reasons = ending === 'limited' ? describeProtected(plan).map((line) => line.trim()) : [];
   ui.notify({
     severity: isSettled(ending) || ending === 'canceled' ? 'info' : 'warning',
-    message: [describeEnding(ending, plan), summary, ...reasons].join(' '),
+    message: sentences(describeEnding(ending, plan), summary, ...reasons),
   });
 }
 
@@ -281,7 +282,7 @@ function askNextStep(
     label: l10n.t('Include Protected Sessions…'),
     description: plan.willBeEven ? '' : l10n.t('needed for an even result'),
     detail: [...plan.protectedCounts]
-      .map(([kind, count]) => `${describeProtection(kind)}: ${formatCount(count)}`)
+      .map(([kind, count]) => l10n.t('{0}: {1}', describeProtection(kind), formatCount(count)))
       .join(' · '),
     icon: 'shield',
     value: 'include',

@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { commaList } from '../../../domain/common/joinText';
 import type { ResolvedChange } from '../../../domain/operations/rollout/members';
 import type { RolloutPreview, RolloutRow } from '../../../domain/operations/rollout/progress';
 import type { RolloutStep } from '../../../domain/rollout/state';
@@ -150,7 +151,7 @@ export async function confirmDepartures(
           message: l10n.t('Does every client’s connect string name a server that stays?'),
           detail: l10n.t(
             'A client that knows only these servers can’t reconnect: {0}. Their data is kept.',
-            leaving.map(([id, { host }]) => `${id} (${displayName(host)})`).join(', '),
+            commaList(leaving.map(([id, { host }]) => `${id} (${displayName(host)})`)),
           ),
           action: l10n.t('Remove Servers'),
         };

@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { messageOf } from '../../../base/assert';
+import * as l10n from '../../../base/l10n';
 import { isPlainHost } from '../../../domain/operations/balance/closeCommand';
 import type {
   RolloutOutcome,

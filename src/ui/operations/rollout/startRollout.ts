@@ -1,6 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
+import { commaList } from '../../../domain/common/joinText';
 import {
   describeMemberChange,
   formatLines,
@@ -142,7 +143,7 @@ export async function startRollout(services: Services, choices: RolloutChoices):
     resize
       ? describeMemberChange(resize.change).map((line) => line.replace(':participant', ''))
       : [],
-    gone.length > 0 ? [l10n.t('Server {0} must never start again.', gone.join(', '))] : [],
+    gone.length > 0 ? [l10n.t('Server {0} must never start again.', commaList(gone))] : [],
     isPossible ? listPreviewSteps(preview, isResize) : [],
     way?.command !== undefined ? [l10n.t('Runs: {0}', way.command)] : [],
     way?.kind === 'kubectl'
@@ -163,7 +164,7 @@ export async function startRollout(services: Services, choices: RolloutChoices):
       connections.find(connectionId)?.origin === 'user' && { label: remedy.label, value: 'access' },
     !isPossible && preview.verdict !== 'done' && { label: l10n.t('Show Health'), value: 'health' },
     missing.length > 0 && {
-      label: l10n.t('Server {0} Is Gone for Good…', missing.join(', ')),
+      label: l10n.t('Server {0} Is Gone for Good…', commaList(missing)),
       value: 'gone',
     },
     !isResize && { label: l10n.t('Choose Servers…'), value: 'servers' },

@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { isAbort } from '../../../base/assert';
+import * as l10n from '../../../base/l10n';
 import type { Logger } from '../../../base/logger';
 import { UserError } from '../../../base/userError';
 import { displayName } from '../../../domain/znodes/displayName';

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import * as l10n from '../../../base/l10n';
 import { describeError } from '../../../zk/api/errorText';
 import { closeAnsweredPrompt } from '../prompts/answeredPrompt';
 import { plainText } from '../text/plainText';

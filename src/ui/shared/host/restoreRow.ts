@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { RESTORED, SELECTION } from '../znodes/znodeSelection';
 import { PREFIX, Views } from './contributions';

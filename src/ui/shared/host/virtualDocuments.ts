@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../base/disposable';
+import * as l10n from '../../../base/l10n';
 
 /** A virtual document's URI without the scheme. */
 interface DocumentAddress {

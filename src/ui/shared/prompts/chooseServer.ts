@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { formatHost, hostsOf, type HostPort } from '../../../zk/api/connectString';
 import type { Session } from '../../../zk/sessions';

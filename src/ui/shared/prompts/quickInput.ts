@@ -1,7 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { Coalescer } from '../../../base/async';
 import { DisposableStore } from '../../../base/disposable';
+import * as l10n from '../../../base/l10n';
 import { readAttention, renewRequest, runAsNewRequest } from '../host/attention';
 import { askFilesToOpen, askInTurn, mayPrompt } from '../host/focus';
 import { plainLines, plainText } from '../text/plainText';

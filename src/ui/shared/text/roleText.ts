@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import type { ShownRole } from '../../../domain/health/monitoring/ensembleSample';
 
 /** Returns the localized label for a server's role. */

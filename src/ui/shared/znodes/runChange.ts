@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
+import { sentences } from '../../../domain/common/joinText';
 import type { ConnectionProfile } from '../../../domain/znodes/connection/connection';
 import { displayName } from '../../../domain/znodes/displayName';
 import { describeAclOutcome, describeLockouts } from '../../../services/znodes/changes/aclOutcome';
@@ -163,7 +164,7 @@ export class ChangeFlow {
     this.ui.notify({
       ...notice,
       ...(recreated.length > 0 && { severity: 'warning' }),
-      message: [notice.message, ...describeRecreated(recreated)].join(' '),
+      message: sentences(notice.message, ...describeRecreated(recreated)),
       actions: [...(notice.actions ?? []), ...(canUndo ? [undo] : [])],
     });
   }
@@ -216,7 +217,7 @@ export class ChangeFlow {
   /** The prediction can be wrong: a server may skip ACLs, or know this user as its superuser. */
   private async askToTryAnyway(review: Review): Promise<void> {
     const answer = await this.ui.decide({
-      message: describeDenials(review).join(' '),
+      message: sentences(describeDenials(review)),
       detail: l10n.t('Nothing was changed. The change would stop partway.'),
       actions: [
         { label: l10n.t('Sign In…'), value: 'signIn' },
@@ -282,7 +283,7 @@ export class SingleWrite extends ChangeFlow {
     const [first] = refused;
     if (!first) return;
     const code = ERROR_CODES[first.why];
-    if (!code) throw new UserError(describeRefusals(refused).join(' '));
+    if (!code) throw new UserError(sentences(describeRefusals(refused)));
     const error = new ZkError(code, `write ${first.path}`, first.path);
     if (code === 'NoAuth') error.connectionId = this.session.id; // for the Sign In button
     throw error;
@@ -324,7 +325,7 @@ async function askForConsent(
   const named = prompts.filter(([consent]) => needed.includes(consent));
   const title = l10n.t('Write to {0}', formatTargetName(target));
   await askToType(
-    { title, prompt: named.map(([, prompt]) => prompt).join(' '), text: target.name },
+    { title, prompt: sentences(named.map(([, prompt]) => prompt)), text: target.name },
     ui,
   );
   return named.map(([consent]) => consent);

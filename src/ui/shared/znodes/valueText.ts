@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { decodeUtf8, encodeUtf8 } from '../../../domain/common/textCoding';
 import { shorten } from '../../../domain/znodes/displayName';
 import { formatHexDump } from '../../../domain/znodes/hex';

@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Disposable } from '../../../base/disposable';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { MAX_BOOKMARKS } from '../../../domain/znodes/connection/bookmark';
 import { cleanName, MAX_NAME_LENGTH } from '../../../domain/znodes/connection/connectionEntry';

@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { DisposableOwner } from '../../../base/disposable';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { decodeUtf8, encodeUtf8 } from '../../../domain/common/textCoding';
 import type { ValueHistory } from '../../../domain/znodes/values/history';

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import * as l10n from '../../../base/l10n';
 import { displayName } from '../../../domain/znodes/displayName';
 import { decodeValue } from '../../../domain/znodes/values/decode';
 import { findSyntaxRegression } from '../../../domain/znodes/values/syntax';

@@ -1,7 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { within } from '../../../base/async';
 import { DisposableOwner } from '../../../base/disposable';
+import * as l10n from '../../../base/l10n';
 import type { Logger } from '../../../base/logger';
 import { shortName } from '../../../domain/znodes/displayName';
 import { baseName } from '../../../domain/znodes/path';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { bytes, formatCount } from '../../../domain/common/numbers';
 import { formatAge } from '../../../domain/common/time';
 import { OPEN_ACL, type AclEntry } from '../../../domain/znodes/acl';

@@ -1,7 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { Coalescer, every, Throttle, within } from '../../../base/async';
 import { DisposableOwner } from '../../../base/disposable';
+import * as l10n from '../../../base/l10n';
 import { bytes } from '../../../domain/common/numbers';
 import type { ZPath } from '../../../domain/znodes/path';
 import { ZkError } from '../../../zk/api/errors';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import type { Memento } from '../../shared/host/memento';
 import type { Prompter } from '../../shared/prompts/prompter';
 import { formatTargetName, type ConnectionLookup } from '../../shared/znodes/target';

@@ -1,7 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { Throttle } from '../../../base/async';
 import { DisposableOwner, type Disposable } from '../../../base/disposable';
+import * as l10n from '../../../base/l10n';
 import type { AclEntry } from '../../../domain/znodes/acl';
 import { isWithin, SYSTEM, type ZPath } from '../../../domain/znodes/path';
 import type { ZnodeStat } from '../../../domain/znodes/stat';

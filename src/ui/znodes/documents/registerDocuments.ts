@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableOwner, DisposableStore } from '../../../base/disposable';
+import * as l10n from '../../../base/l10n';
 import { lazy } from '../../../base/lazy';
 import { UserError } from '../../../base/userError';
 import { displayName, shortName } from '../../../domain/znodes/displayName';

@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { commaList } from '../../../domain/common/joinText';
 import type { AclEntry } from '../../../domain/znodes/acl';
 import { displayName } from '../../../domain/znodes/displayName';
 import { type ZPath, baseName, parentPath, ROOT } from '../../../domain/znodes/path';
@@ -206,7 +207,7 @@ export async function recreate(
     details.push(l10n.t('It gets the ACL that it had before.'));
   }
   if (plan.missing.length > 0) {
-    details.push(l10n.t('Also re-created, without data: {0}', plan.missing.join(', ')));
+    details.push(l10n.t('Also re-created, without data: {0}', commaList(plan.missing)));
   }
   await flow.write(review, { message: reason, action: l10n.t('Create Again'), details });
   const now = await session.client.getData(path);

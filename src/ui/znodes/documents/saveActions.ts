@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { parentPath, ROOT, type ZPath } from '../../../domain/znodes/path';
 import { findSaveChanges, type SaveChange } from '../../../domain/znodes/saveChanges';
 import type { Memento } from '../../shared/host/memento';

@@ -2,8 +2,8 @@
 
 import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { bytes } from '../../../domain/common/numbers';
 import { displayName } from '../../../domain/znodes/displayName';

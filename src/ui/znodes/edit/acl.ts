@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
+import { commaList, sentences } from '../../../domain/common/joinText';
 import { formatCount } from '../../../domain/common/numbers';
 import {
   ALL_PERMISSIONS,
@@ -196,11 +197,11 @@ export async function setAclRecursively(
   const { outcome } = result;
   flow.report(result, {
     severity: outcome.stop || outcome.refused.length > 0 ? 'warning' : 'info',
-    message: [
+    message: sentences(
       ...describeShortfall(outcome),
       l10n.t('Changed the ACL of {0} under {1}.', countZnodes(outcome.updated), name),
       ...describeRefusals(outcome.refused),
-    ].join(' '),
+    ),
   });
 }
 
@@ -222,7 +223,7 @@ function previewLines(scan: AclScan): string[] {
     const some = denied.slice(0, MAX_PATHS).map((path) => displayName(path, 60));
     const more = denied.length > some.length ? '…' : '';
     lines.push(
-      l10n.t('{0} more cannot be changed: {1}', formatCount(denied.length), some.join(', ') + more),
+      l10n.t('{0} more cannot be changed: {1}', formatCount(denied.length), commaList(some) + more),
     );
   }
   if (unlistable.length > 0) {

@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
+import { sentences } from '../../../domain/common/joinText';
 import { isProblems } from '../../../domain/common/problem';
 import { displayName, summarizePaths } from '../../../domain/znodes/displayName';
 import { baseName, childPath, parentPath, ROOT, type ZPath } from '../../../domain/znodes/path';
@@ -174,7 +175,7 @@ async function confirmAndApply(
   const refusals = describeCopyRefusals(plan, refused);
   // A partial move would split the subtree between two places.
   if (refused.length > 0 && (isMove || review.count === 0)) {
-    const error = new UserError([l10n.t('Nothing was changed.'), ...refusals].join(' '));
+    const error = new UserError(sentences(l10n.t('Nothing was changed.'), ...refusals));
     const isDenied = refused.some(({ why }) => why === 'unknown' || why === 'noAcl');
     throw Object.assign(error, isDenied && { connectionId: from.id }); // for the Sign In button
   }
@@ -195,7 +196,7 @@ async function confirmAndApply(
   const { outcome } = result;
   flow.report(result, {
     severity: outcome.stop || refused.length > 0 ? 'warning' : 'info',
-    message: [describeCopyOutcome(verb, endpoints, outcome), ...refusals].join(' '),
+    message: sentences(describeCopyOutcome(verb, endpoints, outcome), ...refusals),
   });
   if (isMove && !outcome.stop) await context.follow(flow.session.id, plan.source, plan.target);
   return !outcome.stop;

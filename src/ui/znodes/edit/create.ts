@@ -1,6 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import { messageOf } from '../../../base/assert';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
+import { commaList } from '../../../domain/common/joinText';
 import { bytes } from '../../../domain/common/numbers';
 import { isProblems } from '../../../domain/common/problem';
 import { parseWhole, TTL } from '../../../domain/common/quantity';
@@ -265,7 +266,7 @@ export async function createZnode(
     missing.length > 0 &&
       l10n.t(
         'These parents will be created, without data and with the same ACL: {0}',
-        missing.map((at) => displayName(at)).join(', '),
+        commaList(missing.map((at) => displayName(at))),
       ),
     isEphemeralMode(draft.mode) &&
       l10n.t('It is deleted when this window disconnects, closes or loses its session.'),

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { displayName } from '../../../domain/znodes/displayName';
 import { parentPath } from '../../../domain/znodes/path';
 import { countZnodes } from '../../../services/znodes/changes/changeText';

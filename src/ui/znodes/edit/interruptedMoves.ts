@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
+import { sentences } from '../../../domain/common/joinText';
 import { describeChange } from '../../../services/znodes/changes/plans/undoText';
 import { isElsewhere, type UndoStore } from '../../../services/znodes/undo/journal';
 import { readPresence } from '../../../zk/api/presence';
@@ -22,14 +23,14 @@ export async function warnAboutInterruptedMove(
     if (move !== latest || !source || !(await readPresence(client, source))) continue;
     return ui.notify({
       severity: 'warning',
-      message: [
+      message: sentences(
         l10n.t(
           '“{0}” on {1} was interrupted, unless another window is still working on it.',
           describeChange(move),
           move.connectionName,
         ),
         l10n.t('Repeat the move to finish it.'),
-      ].join(' '),
+      ),
       actions: [{ label: l10n.t('Undo…'), command: Commands.editRestore, argument: move.id }],
     });
   }

@@ -1,7 +1,7 @@
 import { readFile, stat } from 'node:fs/promises';
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Disposable } from '../../../base/disposable';
+import * as l10n from '../../../base/l10n';
 import { lazy } from '../../../base/lazy';
 import { UserError } from '../../../base/userError';
 import { bytes } from '../../../domain/common/numbers';

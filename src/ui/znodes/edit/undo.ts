@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
+import { sentences } from '../../../domain/common/joinText';
 import { displayName } from '../../../domain/znodes/displayName';
 import { isWithin, ROOT, type ZPath } from '../../../domain/znodes/path';
 import type { ApplyOutcome, Refusal } from '../../../services/znodes/changes/changePlan';
@@ -177,7 +178,7 @@ async function reportNothingToUndo(
   const isConflict = first.why === 'changed' || first.why === 'exists';
   const value = beforeImages.find(({ path }) => path === first.path);
   if (refused.length > 1 || !isConflict || !value || kind === 'setAcl') {
-    const message = [l10n.t('Nothing was undone.'), ...describeRefusals(refused)].join(' ');
+    const message = sentences(l10n.t('Nothing was undone.'), ...describeRefusals(refused));
     // Undo Last Change keeps hitting this entry, so offer the list of older ones.
     const argument = { connectionId, path: ROOT };
     const another = { label: l10n.t('Show History'), command: Commands.historyShow, argument };
@@ -202,19 +203,19 @@ function reportUndo(
   outcome: ApplyOutcome,
   ui: Prompter,
 ): void {
-  const sentences = [...describeShortfall(outcome), describeRestore(outcome)];
+  const parts = [...describeShortfall(outcome), describeRestore(outcome)];
   if (refused.length > 0) {
-    sentences.push(l10n.t('Not undone: {0}.', countZnodes(refused.length)));
-    sentences.push(...describeRefusals(refused));
+    parts.push(l10n.t('Not undone: {0}.', countZnodes(refused.length)));
+    parts.push(...describeRefusals(refused));
   }
   const again = { label: l10n.t('Continue…'), command: Commands.editRestore, argument: record.id };
   const isComplete = !outcome.stop && refused.length === 0;
   if (isComplete) {
-    sentences.unshift(l10n.t('Undid “{0}” on {1}.', describeChange(record), record.connectionName));
+    parts.unshift(l10n.t('Undid “{0}” on {1}.', describeChange(record), record.connectionName));
   }
   ui.notify({
     severity: isComplete ? 'info' : 'warning',
-    message: sentences.join(' '),
+    message: sentences(parts),
     actions: outcome.stop ? [again] : [],
   });
 }

@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
+import * as l10n from '../../../base/l10n';
 import { askFilesToOpen } from '../../shared/host/focus';
 import { Canceled } from '../../shared/prompts/prompter';
 

@@ -1,10 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import * as l10n from '@vscode/l10n';
 import type { Disposable } from '../../../base/disposable';
 import type { Event } from '../../../base/event';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
+import { sentences } from '../../../domain/common/joinText';
 import type { Texts } from '../../../domain/common/language';
 import { formatCount } from '../../../domain/common/numbers';
 import { idFromName } from '../../../domain/znodes/connection/connection';
@@ -227,7 +228,7 @@ export class DataFolders implements Disposable {
     if (problems.length === 0) return;
     this.context.ui.notify({
       severity: 'warning',
-      message: problems.join(' '),
+      message: sentences(problems),
       actions: [{ label: l10n.t('Show Log'), command: Commands.showLog }],
     });
   }

@@ -1,7 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { Coalescer } from '../../../base/async';
 import { type Disposable, DisposableOwner, DisposableStore } from '../../../base/disposable';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { formatCount } from '../../../domain/common/numbers';
 import { decodeUtf8 } from '../../../domain/common/textCoding';

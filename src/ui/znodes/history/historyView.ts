@@ -1,7 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { every } from '../../../base/async';
 import { DisposableOwner } from '../../../base/disposable';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { setContext } from '../../shared/host/commands';
 import { Commands, ContextKeys, Views } from '../../shared/host/contributions';

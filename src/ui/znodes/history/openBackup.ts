@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { bytes } from '../../../domain/common/numbers';
 import { DEFAULT_ADMIN_PORT } from '../../../zk/admin/adminServer';
 import { saveSnapshot } from '../../../zk/admin/adminSnapshot';

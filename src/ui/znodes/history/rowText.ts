@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { formatCount } from '../../../domain/common/numbers';
 import { isPublicAcl, type AclEntry } from '../../../domain/znodes/acl';
 import { displayName } from '../../../domain/znodes/displayName';
@@ -156,7 +156,7 @@ function summarizeEntry({ entry, logged }: JournalRow, count: number | undefined
 
 function describeWhen(time: number, context: RowContext): string {
   const [age, clock] = [context.describeAge(time), context.describeTime(time)];
-  return age === clock ? clock : `${age} (${clock})`;
+  return age === clock ? clock : l10n.t('{0} ({1})', age, clock);
 }
 
 const FEED_ICONS = {

@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
+import { sentences } from '../../../domain/common/joinText';
 import { displayName } from '../../../domain/znodes/displayName';
 import type { ApplyOutcome } from '../../../services/znodes/changes/changePlan';
 import {
@@ -49,12 +50,12 @@ export async function applyDifferences(
   const review = await flow.review(kind === 'replace' ? { ...plan, kind } : plan);
   if (review.count === 0) {
     const reasons = describeRefusals(review.changes.refused);
-    throw new UserError([l10n.t('Nothing was changed.'), ...reasons].join(' '));
+    throw new UserError(sentences(l10n.t('Nothing was changed.'), ...reasons));
   }
   const { name } = flow.target;
   const question = {
     ...phraseQuestion(review, name),
-    details: [l10n.t('Path: {0}', path), describeCounts(review).join(' '), ...warnings],
+    details: [l10n.t('Path: {0}', path), sentences(describeCounts(review)), ...warnings],
     isRoutine,
   };
   const result = await flow.commit(review, question, l10n.t('Changing {0}', path));
@@ -67,14 +68,14 @@ export async function applyDifferences(
       : l10n.t('Wrote {0} to {1} under {2}.', written, name, path);
   flow.report(result, {
     severity: outcome.stop || outcome.refused.length > 0 ? 'warning' : 'info',
-    message: [
+    message: sentences(
       ...describeShortfall(outcome),
       ...(isOnlyDeleted ? [] : [summary]),
       ...(outcome.deleted > 0
         ? [l10n.t('Deleted {0} from {1}.', countZnodes(outcome.deleted), name)]
         : []),
       ...describeRefusals(outcome.refused).map((reason) => l10n.t('Skipped {0}', reason)),
-    ].join(' '),
+    ),
   });
   return outcome;
 }

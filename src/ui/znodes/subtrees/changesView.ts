@@ -1,7 +1,8 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { DisposableOwner } from '../../../base/disposable';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
+import { commaList } from '../../../domain/common/joinText';
 import { formatCount } from '../../../domain/common/numbers';
 import { decodeUtf8 } from '../../../domain/common/textCoding';
 import { formatAclEntry } from '../../../domain/znodes/aclText';
@@ -224,7 +225,7 @@ export class ChangesView extends DisposableOwner implements vscode.TreeDataProvi
     item.id = `${group}${path}`;
     item.contextValue = 'difference';
     item.iconPath = new vscode.ThemeIcon(icons[group]);
-    item.description = what.filter(Boolean).join(', ');
+    item.description = commaList(what.filter((text): text is string => Boolean(text)));
     item.checkboxState = checkbox(label, this.checked.has(path));
     item.command = { command: Commands.changesOpen, title: l10n.t('Compare') };
     return item;

@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import * as l10n from '../../../base/l10n';
 import { formatCount } from '../../../domain/common/numbers';
 import { displayName } from '../../../domain/znodes/displayName';
 import { baseName, childPath, isWithin, parsePath, type ZPath } from '../../../domain/znodes/path';

@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import * as l10n from '../../../base/l10n';
+import { sentences } from '../../../domain/common/joinText';
 import { formatCount } from '../../../domain/common/numbers';
 import { displayName } from '../../../domain/znodes/displayName';
 import { baseName, ROOT } from '../../../domain/znodes/path';
@@ -97,17 +98,17 @@ function notifyExported(
   { znodes, ephemerals, unreadable }: Counts,
   ui: Prompter,
 ): void {
-  const sentences = [l10n.t('Exported {0}.', countZnodes(znodes))];
+  const parts = [l10n.t('Exported {0}.', countZnodes(znodes))];
   if (ephemerals > 0) {
-    sentences.push(l10n.t('Skipped (ephemeral): {0}.', formatCount(ephemerals)));
+    parts.push(l10n.t('Skipped (ephemeral): {0}.', formatCount(ephemerals)));
   }
   if (unreadable > 0) {
-    sentences.push(l10n.t('Skipped (unreadable): {0}.', formatCount(unreadable)));
+    parts.push(l10n.t('Skipped (unreadable): {0}.', formatCount(unreadable)));
   }
   const open = { label: l10n.t('Open File'), command: 'vscode.open', argument: place };
   ui.notify({
     severity: unreadable > 0 ? 'warning' : 'info',
-    message: sentences.join(' '),
+    message: sentences(parts),
     actions: form === 'file' ? [open] : [],
   });
 }

@@ -1,7 +1,8 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { Coalescer } from '../../../base/async';
 import { type Disposable, DisposableStore } from '../../../base/disposable';
+import * as l10n from '../../../base/l10n';
+import { sentences } from '../../../domain/common/joinText';
 import { formatCount } from '../../../domain/common/numbers';
 import { displayName } from '../../../domain/znodes/displayName';
 import { ROOT, type ZPath } from '../../../domain/znodes/path';
@@ -335,7 +336,7 @@ class Search {
         : l10n.t('{0} of {1} znodes searched', formatCount(searched), formatCount(total));
     }
     const results = this.describeResults();
-    const text = unsearched > 0 ? `${results} ${describeUnsearched(unsearched)}` : results;
+    const text = unsearched > 0 ? sentences(results, describeUnsearched(unsearched)) : results;
     if (state === 'stopped') return l10n.t('Stopped. {0}', text);
     if (state === 'complete') return text;
     return l10n.t('{0} There are more. Narrow your search to see them.', text);

@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { DisposableOwner } from '../../../base/disposable';
+import * as l10n from '../../../base/l10n';
 import { formatCount } from '../../../domain/common/numbers';
 import { decodeName, displayName } from '../../../domain/znodes/displayName';
 import { guessLanguage } from '../../../domain/znodes/language';

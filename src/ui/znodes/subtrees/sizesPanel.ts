@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { Coalescer } from '../../../base/async';
+import * as l10n from '../../../base/l10n';
 import { bytes, formatCount } from '../../../domain/common/numbers';
 import { displayName, readableName } from '../../../domain/znodes/displayName';
 import { baseName, ROOT, type ZPath } from '../../../domain/znodes/path';

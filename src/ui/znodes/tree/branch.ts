@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { within } from '../../../base/async';
 import type { Disposable } from '../../../base/disposable';
+import * as l10n from '../../../base/l10n';
 import { formatCount } from '../../../domain/common/numbers';
 import { compareNames, sortNames } from '../../../domain/znodes/names';
 import { childPath, type ZPath } from '../../../domain/znodes/path';

@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { within } from '../../../base/async';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { displayName } from '../../../domain/znodes/displayName';
 import { baseName, childPath, type ZPath } from '../../../domain/znodes/path';

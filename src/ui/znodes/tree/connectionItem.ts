@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import * as l10n from '../../../base/l10n';
 import { formatCount } from '../../../domain/common/numbers';
 import { contextValue } from '../../../domain/znodes/contextValue';
 import { displayName } from '../../../domain/znodes/displayName';

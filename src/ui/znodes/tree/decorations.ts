@@ -1,6 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { DisposableOwner } from '../../../base/disposable';
+import * as l10n from '../../../base/l10n';
 import { childPath, ROOT, type ZPath } from '../../../domain/znodes/path';
 import type { SessionChanges, Sessions } from '../../../zk/sessions';
 import { SCHEME } from '../../shared/host/contributions';

@@ -1,9 +1,10 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import {
   isExplanation,
   rankFindings,
   type ErrorClues,
 } from '../../../domain/applications/errorClues';
+import { sentences } from '../../../domain/common/joinText';
 import type { Finding, NotChecked, Report } from '../../../domain/findings/finding';
 import { mergeReports } from '../../../domain/findings/report';
 import { displayName } from '../../../domain/znodes/displayName';
@@ -170,5 +171,5 @@ export function describeNoFinding(
   };
   // Rules that passed elsewhere say nothing about a znode that wasn't found.
   const isMissing = path === undefined && named !== undefined && !gap;
-  return [locate(), isMissing ? undefined : outcome].filter(Boolean).join(' ');
+  return sentences(locate(), isMissing ? undefined : outcome);
 }

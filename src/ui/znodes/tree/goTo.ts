@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import * as l10n from '../../../base/l10n';
 import { Commands } from '../../shared/host/contributions';
 import { askInTurn } from '../../shared/host/focus';
 import type { Services } from '../../shared/services';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import type { Bookmark } from '../../../domain/znodes/connection/bookmark';
 import { readPresence } from '../../../zk/api/presence';
 import type { Sessions } from '../../../zk/sessions';

@@ -1,9 +1,9 @@
 import { createReadStream } from 'node:fs';
 import { basename } from 'node:path';
 import { Readable } from 'node:stream';
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { DisposableOwner } from '../../../base/disposable';
+import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { type ErrorClues, parseError } from '../../../domain/applications/errorClues';
 import type { Report } from '../../../domain/findings/finding';

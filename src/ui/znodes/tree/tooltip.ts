@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../base/l10n';
 import { bytes, formatCount } from '../../../domain/common/numbers';
 import type { Finding } from '../../../domain/findings/finding';
 import { describeSeverity } from '../../../domain/findings/reportText';
@@ -106,5 +106,5 @@ function describeUrl({ scheme, address, path, parameters }: UrlName): string[] {
 
 function annotateTime(value: string): string {
   if (!EPOCH_TIME.test(value)) return value;
-  return `${value} (${describeTime(Number(value.padEnd(13, '0')))})`;
+  return l10n.t('{0} ({1})', value, describeTime(Number(value.padEnd(13, '0'))));
 }

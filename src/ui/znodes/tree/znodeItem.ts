@@ -1,5 +1,5 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import * as l10n from '../../../base/l10n';
 import { bytes, formatCount } from '../../../domain/common/numbers';
 import type { Mark } from '../../../domain/findings/marks';
 import { contextValue } from '../../../domain/znodes/contextValue';

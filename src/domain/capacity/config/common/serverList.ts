@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { type Problem, problem, type Result } from '../../../common/problem';
 import { isVoteKey } from '../../../common/quorum';
 import {

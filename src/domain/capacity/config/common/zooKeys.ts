@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { bytes, ms, short } from '../../../common/numbers';
 import { DEFAULT_MAX_BUFFER } from '../../../znodes/maxBuffer';
 import { DEFAULT_SNAP_COUNT } from '../../ensemble/disk';

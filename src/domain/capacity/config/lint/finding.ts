@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import type { CfgEntry, CfgRange, ZooCfg } from '../common/zooCfgParse';
 
 /** Maximum findings per check. A file with more is probably not a ZooKeeper config. */

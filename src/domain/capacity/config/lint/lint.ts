@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { isServerKey, parseServerLine } from '../../../common/serverLine';
 import type { PlanFacts } from '../../report/plan';
 import { isPlannedStandalone } from '../common/facts';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { isWildcardAddress, readServerEntry } from '../../../common/serverLine';
 import { isSameFolder } from '../common/hostKeys';
 import { cfgNumber, type CfgRange, cfgValue, type ZooCfg } from '../common/zooCfgParse';

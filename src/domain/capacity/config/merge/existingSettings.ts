@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
+import { commaList } from '../../../common/joinText';
 import type { WriteNote } from '../common/writeResult';
 import { cfgNumber, cfgValue, type ZooCfg } from '../common/zooCfgParse';
 import { ADMIN_KEYS, type ConfigKey, defaultValue, WHITELIST_KEY } from '../common/zooKeys';
@@ -57,7 +58,7 @@ export function reconcileKeys(planned: readonly ConfigKey[], cfg: ZooCfg): Recon
         l10n.t(
           '{0} now has lower limits: {1}. First check that the plan covers your actual clients and data.',
           file,
-          changes.join(', '),
+          commaList(changes),
         ),
     });
   }

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { isProblems, type Problem, type Result } from '../../../common/problem';
 import { createPlacement } from '../../../rings/placement/createPlacement';
 import { isUp, toMembers } from '../../../rings/placement/members';

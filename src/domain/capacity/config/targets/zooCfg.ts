@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import type { PlanFacts } from '../../report/plan';
 import type { ConfigFile } from '../common/file';
 import { clientPortKeys, folderKeys, listenKeys, PORT_KEYS } from '../common/hostKeys';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { labeled } from '../../../common/fields/fields';
 import { PER_SECOND, SECONDS } from '../../../common/quantity';
 import { counted, documented, estimated, measured, OPERATION_BYTES, profile } from './profile';

@@ -1,6 +1,7 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { type Field, measureOf } from '../../../common/fields/fields';
 import { groupBy } from '../../../common/groupBy';
+import { sentences } from '../../../common/joinText';
 import { parseQuantity } from '../../../common/quantity';
 import { POOL_USES } from '../../inputs/scenarioFields';
 import {
@@ -155,7 +156,7 @@ function toReportInput({ path, field }: Leaf, value: unknown, source: unknown): 
 
 function formatHelp(field: Field): string {
   return field.kind === 'number'
-    ? `${field.help} ${formatValidRange(field, measureOf(field))}`
+    ? sentences(field.help, formatValidRange(field, measureOf(field)))
     : field.help;
 }
 

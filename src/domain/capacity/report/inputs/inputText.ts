@@ -1,6 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import { isObject } from '../../../../base/json';
+import * as l10n from '../../../../base/l10n';
 import { type ChoiceField, type Field, measureOf } from '../../../common/fields/fields';
+import { commaList } from '../../../common/joinText';
 import { formatQuantity } from '../../../common/quantity';
 import { DISKS } from '../../inputs/costs';
 import { poolPlacements } from '../../inputs/poolFields';
@@ -41,7 +42,7 @@ export function formatInput(path: FieldPath, field: Field, value: unknown): stri
       return value === true ? l10n.t('Yes') : l10n.t('No');
     case 'list':
       return Array.isArray(value)
-        ? value.map((item: unknown, i) => formatInput([...path, i], field.item, item)).join(', ')
+        ? commaList(value.map((item: unknown, i) => formatInput([...path, i], field.item, item)))
         : '';
     case 'map':
       return isObject(value) ? String(Object.keys(value).length) : '';

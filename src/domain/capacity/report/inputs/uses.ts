@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { PLAN_FIELD } from '../../inputs/inputFields';
 import { POOL_USES } from '../../inputs/scenarioFields';
 import { type Leaf, listLeaves, parseFieldPath } from '../../plan/paths';

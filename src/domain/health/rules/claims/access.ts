@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
+import { sentences } from '../../../common/joinText';
 import type { RemedyStep } from '../../../findings/finding';
 import type { RuleFinding } from '../../../findings/rule';
 import { zxidOf } from '../../monitoring/disagreements';
@@ -22,7 +23,7 @@ const failedSessionOf = ({ selfReport }: MemberSample) =>
 
 /** Says what we got from each server instead of its status or a session. */
 const listErrors = (servers: readonly MemberSample[]): string =>
-  servers.map((one) => failedSessionOf(one)?.reason ?? describeAbsence(one)).join(' ');
+  sentences(servers.map((one) => failedSessionOf(one)?.reason ?? describeAbsence(one)));
 
 /** Returns what the servers' errors suggest, or else points to their logs. */
 export function adviseOn(servers: readonly MemberSample[]): RemedyStep[] {
@@ -41,7 +42,7 @@ export function explainFailures(
   evidence = listErrors(servers),
 ): Judgment {
   const steps = adviseOn(servers);
-  const nextStep = steps.map(({ text }) => text).join(' ');
+  const nextStep = sentences(steps.map(({ text }) => text));
   return {
     status: 'unknown',
     evidence,

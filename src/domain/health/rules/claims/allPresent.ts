@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
+import { sentences } from '../../../common/joinText';
 import { capitalize } from '../../../common/language';
 import { majority } from '../../../common/quorum';
 import type { RuleFinding } from '../../../findings/rule';
@@ -70,7 +71,10 @@ export function judgeAllPresent({ samples, model }: ClaimInput): Judgment {
       ? l10n.t('{0} of {1} voters.', present, voters)
       : l10n.t('{0} of {1} voters, and every observer.', present, voters);
   const spare = countSpare(model.list);
-  const evidence = `${presence} ${l10n.t('Failures that it survives: {0}.', spare ?? l10n.t('unknown'))}`;
+  const evidence = sentences(
+    presence,
+    l10n.t('Failures that it survives: {0}.', spare ?? l10n.t('unknown')),
+  );
   return spare === 0 && voters + observers > 1
     ? confirmed(evidence, describeNoSpare(model))
     : confirmed(evidence);
@@ -131,11 +135,11 @@ function describeReducedQuorum(
       severity: 'warning',
       title: l10n.t('Reduced quorum: {0} of {1} voters', present, voters),
       shortTitle: l10n.t('Reduced quorum'),
-      evidence: [
+      evidence: sentences(
         l10n.t("The leader has too few followers in sync, and doesn't say which."),
         ...model.hidden.filter((one) => failsWith(one, 'closedPort')).map(describeAbsence),
         outlook,
-      ].join(' '),
+      ),
       remedy: [{ text: l10n.t('Start the servers that are down or not following.') }],
     };
   }
@@ -150,7 +154,7 @@ function describeReducedQuorum(
       missing.length === 1
         ? capitalize(l10n.t('{0} is out', names))
         : l10n.t('{0} voters are out', missing.length),
-    evidence: [...missing.map(describeAbsence), outlook].join(' '),
+    evidence: sentences(...missing.map(describeAbsence), outlook),
     remedy: [...recoverySteps(missing), readLogStep(missing)],
     servers: memberAddresses(missing),
   };
@@ -187,7 +191,7 @@ const describeMissingObservers = (missing: readonly MemberSample[]): RuleFinding
   severity: 'warning',
   title: l10n.t('Observer not serving: {0}', nameServers(missing)),
   shortTitle: l10n.t('Observer not serving'),
-  evidence: [...missing.map(describeAbsence), l10n.t('Observers do not vote.')].join(' '),
+  evidence: sentences(...missing.map(describeAbsence), l10n.t('Observers do not vote.')),
   remedy: [...recoverySteps(missing), readLogStep(missing)],
   servers: memberAddresses(missing),
 });

@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
+import { sentences } from '../../../common/joinText';
 import type { Finding } from '../../../findings/finding';
 import { sortFindings } from '../../../findings/report';
 import { type RuleFinding, mergeSteps } from '../../../findings/rule';
@@ -37,9 +38,9 @@ export function foldCauses(findings: readonly Finding[], now: number): Finding[]
         ...causes.map((one) => ({ ...one, remedy: [] })),
         finding,
       ]),
-      cause: [...causes.map(({ title }) => l10n.t('{0}.', title)), main.cause ?? []]
-        .flat()
-        .join(' '),
+      cause: sentences(
+        [...causes.map(({ title }) => l10n.t('{0}.', title)), main.cause ?? []].flat(),
+      ),
       causeRules: causes.map(({ rule }) => rule),
       ...(main.tile && { tile: main.tile }),
       ...(main.operation && { operation: main.operation }),

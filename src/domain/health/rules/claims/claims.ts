@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
+import { sentences } from '../../../common/joinText';
 import type { HealthClaim } from '../../../findings/finding';
 import type { RuleOutcome } from '../../../findings/rule';
 import { modelEnsemble, narrowModel } from '../../monitoring/ensembleModel';
@@ -52,7 +53,7 @@ export function judgeClaims(
 function toJudgedClaim(name: Pick<HealthClaim, 'id' | 'title'>, judgment: Judgment): JudgedClaim {
   const { status, evidence } = judgment;
   if (judgment.status === 'unknown') {
-    const reason = `${evidence} ${judgment.nextStep}`;
+    const reason = sentences(evidence, judgment.nextStep);
     const gap = { subject: name.title, reason, isEssential: true, isClaim: true };
     return { claim: { ...name, ...judgment }, outcomes: [gap] };
   }
@@ -61,10 +62,10 @@ function toJudgedClaim(name: Pick<HealthClaim, 'id' | 'title'>, judgment: Judgme
   if (!first) return { claim, outcomes: [] };
   const finding = {
     ...absorb(first, others),
-    evidence: [
+    evidence: sentences(
       first.evidence,
       ...others.flatMap((one) => [l10n.t('{0}.', one.title), one.evidence]),
-    ].join(' '),
+    ),
     claim: status === 'violated' ? name.id : undefined,
   };
   return { claim, outcomes: [finding] };

@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
+import { sentences } from '../../../common/joinText';
 import type { RuleFinding } from '../../../findings/rule';
 import type { EnsembleModel } from '../../monitoring/ensembleModel';
 import type { EnsembleSample } from '../../monitoring/ensembleSample';
@@ -33,9 +34,9 @@ export const confirmed = (evidence: string, ...findings: readonly RuleFinding[])
 /** @param faults findings, or the evidence of a fault that another rule reports */
 export const violated = (...faults: readonly (RuleFinding | string)[]): Judgment => ({
   status: 'violated',
-  evidence: faults
-    .map((fault) => (typeof fault === 'string' ? fault : l10n.t('{0}.', fault.title)))
-    .join(' '),
+  evidence: sentences(
+    faults.map((fault) => (typeof fault === 'string' ? fault : l10n.t('{0}.', fault.title))),
+  ),
   findings: faults.filter((fault) => typeof fault !== 'string'),
 });
 

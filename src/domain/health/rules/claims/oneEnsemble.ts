@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
+import { sentences } from '../../../common/joinText';
 import type { RuleFinding } from '../../../findings/rule';
 import { LAG_MS, SUSTAINED_SAMPLES } from '../../../findings/thresholds';
 import { type Disagreement, epochOfServer, hasCommitInEpoch } from '../../monitoring/disagreements';
@@ -67,7 +68,7 @@ export function judgeOneEnsemble({ samples, model }: ClaimInput): Judgment {
 
 function describeSplit(gravest: Disagreement, all: readonly Disagreement[]): RuleFinding {
   const evidence = all.flatMap(({ kind, sides }) => sides.map((side) => describeSide(kind, side)));
-  const shared = { evidence: evidence.join(' '), servers: memberAddresses(gravest.sides.flat()) };
+  const shared = { evidence: sentences(evidence), servers: memberAddresses(gravest.sides.flat()) };
   if (gravest.kind === 'lists') {
     // A server shows the list from its snapshot until it has followed a leader, whatever its file says.
     const mayBeStale =

@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
+import { sentences } from '../../../common/joinText';
 import { capitalize } from '../../../common/language';
 import { formatCount } from '../../../common/numbers';
 import type { RuleFinding } from '../../../findings/rule';
@@ -160,7 +161,7 @@ function describeCounts(differing: readonly MemberSample[], reference: MemberSam
       nameServers(differing),
       nameServers([reference]),
     ),
-    evidence: counts.join(' '),
+    evidence: sentences(counts),
   };
 }
 

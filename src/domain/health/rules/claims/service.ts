@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
+import { sentences } from '../../../common/joinText';
 import { formatTime } from '../../../common/time';
 import type { RuleFinding } from '../../../findings/rule';
 import { CLAIM_MS, SLOW_COMMIT, SUSTAINED_SAMPLES } from '../../../findings/thresholds';
@@ -85,7 +86,7 @@ function describeSilence(
     severity: 'warning',
     title: l10n.t('Clients get no answer from {0}', nameServers(all)),
     shortTitle: l10n.t('No answer for clients'),
-    evidence: [...dead.map(describeAbsence), ...stuck.map(describeStuck)].join(' '),
+    evidence: sentences(...dead.map(describeAbsence), ...stuck.map(describeStuck)),
     // Any other error says more than a guess.
     cause: all.every((server) => failsWith(server, 'timeout'))
       ? l10n.t('Possible causes: a paused process, or no free file descriptors.')
@@ -158,7 +159,7 @@ export function judgeCommits({ samples, model, now }: ClaimInput): Judgment {
 const describeStall = (stuck: readonly MemberSample[]): RuleFinding => ({
   severity: 'error',
   title: l10n.t('Nothing is being committed'),
-  evidence: [...stuck.map(describeStuck), l10n.t('The zxid is not advancing.')].join(' '),
+  evidence: sentences(...stuck.map(describeStuck), l10n.t('The zxid is not advancing.')),
   cause: l10n.t('The disks may be stalled or full, or the leader cut off from its followers.'),
   remedy: [{ text: l10n.t("Check the disks, and read the leader's log."), asksForLog: true }],
   chart: 'writes',

@@ -1,8 +1,9 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { limitKeys, timeoutKeys } from '../../../capacity/config/common/zooKeys';
 import type { PlanLimit, PlanLimitId } from '../../../capacity/ensemble/limitTable';
 import type { PlanFacts } from '../../../capacity/report/plan';
 import { groupBy } from '../../../common/groupBy';
+import { sentences } from '../../../common/joinText';
 import { bytes, MIB, short, significant, valueText } from '../../../common/numbers';
 import type { RuleFinding, RuleGap, RuleOutcome } from '../../../findings/rule';
 import { type EnsembleActivity, estimateFsyncMs } from '../../monitoring/activity';
@@ -78,7 +79,7 @@ export function planDiffers(observations: PlanObservations): RuleOutcome[] {
       title:
         group.length > 1 ? l10n.t('{0} settings differ from the plan', group.length) : first.text,
       shortTitle: l10n.t('Differs from the plan'),
-      evidence: [...texts, l10n.t('This does not make the ensemble too small.')].join(' '),
+      evidence: sentences(...texts, l10n.t('This does not make the ensemble too small.')),
       remedy: [l10n.t('Change the servers or the plan.')],
       servers: [...new Set(group.flatMap(({ servers = [] }) => servers))],
       planFix: first.planFix,

@@ -1,6 +1,7 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { sum, sumOf } from '../../../common/arithmetic';
 import { groupBy } from '../../../common/groupBy';
+import { sentences } from '../../../common/joinText';
 import { formatCount, short, wholePercent } from '../../../common/numbers';
 import type { RuleResult } from '../../../findings/rule';
 import { NOISY, OVERLOAD, SUSTAINED_SAMPLES, UNBALANCED } from '../../../findings/thresholds';
@@ -65,7 +66,7 @@ export function clientsUnbalanced(observations: ServerObservations): RuleResult 
   return {
     severity: harm ? 'warning' : 'info',
     title,
-    evidence: `${split} ${harm ?? l10n.t('No harm has been observed.')}`,
+    evidence: sentences(split, harm ?? l10n.t('No harm has been observed.')),
     cause: l10n.t("Possible causes: a server restarted, or clients' connect strings omit it."),
     remedy: [l10n.t('Run Rebalance Clients, or zkw rebalance.')],
     servers: memberAddresses(underloaded.length > 0 ? underloaded : [fullest]),
@@ -161,7 +162,7 @@ export function noisyClient(observations: ServerObservations): RuleResult {
       wholePercent(requestsPerSecond / total),
     ),
     shortTitle: l10n.t('One busy client'),
-    evidence: `${evidence} ${harm}`,
+    evidence: sentences(evidence, harm),
     remedy: [text],
     chart: 'reads',
   };

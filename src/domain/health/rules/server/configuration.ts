@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { groupBy } from '../../../common/groupBy';
+import { clauses, commaList, sentences } from '../../../common/joinText';
 import { formatTime } from '../../../common/time';
 import type { RuleFinding, RuleOutcome, RuleResult } from '../../../findings/rule';
 import { ALL_PERMISSIONS, isAnyone } from '../../../znodes/acl';
@@ -58,19 +59,20 @@ export function configDiffers(observations: ServerObservations): RuleOutcome[] {
     title: l10n.t(
       'Different settings on {0}: {1}',
       nameServers([...odd]),
-      [...listed.map(({ key }) => key), ...(differences.length > listed.length ? ['…'] : [])].join(
-        ', ',
-      ),
+      commaList([
+        ...listed.map(({ key }) => key),
+        ...(differences.length > listed.length ? ['…'] : []),
+      ]),
     ),
     shortTitle: l10n.t('Settings differ'),
-    evidence: listed
-      .map(({ key, variants }) => {
+    evidence: sentences(
+      listed.map(({ key, variants }) => {
         const values = variants.map(({ value, members }) =>
           l10n.t('{0} on {1}', displayName(value, 60), nameServers(members)),
         );
-        return l10n.t('{0} is {1}.', key, values.join('; '));
-      })
-      .join(' '),
+        return l10n.t('{0} is {1}.', key, clauses(values));
+      }),
+    ),
     cause: l10n.t('Possible causes: a server missed a change, or was not restarted after it.'),
     remedy: [
       l10n.t(
@@ -164,7 +166,7 @@ export function membersChanged(observations: ServerObservations): RuleResult {
   const time = formatTime(after.at, complete.at(-1)?.at);
   return {
     severity: 'info',
-    title: l10n.t('Reconfigured at {0}: {1}', time, parts.join('; ')),
+    title: l10n.t('Reconfigured at {0}: {1}', time, clauses(parts)),
     shortTitle: l10n.t('Members changed'),
     evidence: l10n.t('Voters now: {0}.', after.configured?.voters ?? 0),
     remedy: [l10n.t("Update the clients' connect strings.")],

@@ -1,7 +1,8 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { withHeadroom } from '../../../capacity/ensemble/limitTable';
 import { sumOf } from '../../../common/arithmetic';
 import { groupBy } from '../../../common/groupBy';
+import { sentences } from '../../../common/joinText';
 import { formatCount } from '../../../common/numbers';
 import { formatTime } from '../../../common/time';
 import type { RuleFinding, RuleOutcome, RuleStep } from '../../../findings/rule';
@@ -157,10 +158,10 @@ function describeHangUps(
     severity: 'error',
     title: l10n.t('Connections rejected by {0}', nameServers(full)),
     shortTitle: l10n.t('Connections rejected'),
-    evidence: [
+    evidence: sentences(
       l10n.t('New connections from this machine are closed without a response.'),
       ...describeHost(busiest),
-    ].join(' '),
+    ),
     cause: l10n.t(
       'Possible causes: this machine has reached maxClientCnxns, the server maxCnxns, or a proxy closes connections.',
     ),
@@ -195,10 +196,10 @@ function describeExcess(busiest: BusiestHost | undefined): RuleFinding | undefin
     severity: 'warning',
     title: l10n.t('{0} has more connections than one server accepts', busiest.host),
     shortTitle: l10n.t('Near the connection limit'),
-    evidence: [
+    evidence: sentences(
       ...describeHost(busiest),
       l10n.t('If a server stops, its clients can be rejected elsewhere and expire.'),
-    ].join(' '),
+    ),
     remedy: limitRemedy(busiest),
     chart: 'connections',
   };

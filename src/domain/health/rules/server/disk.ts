@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { sumOf } from '../../../common/arithmetic';
+import { commaList, sentences } from '../../../common/joinText';
 import { capitalize } from '../../../common/language';
 import { bytes } from '../../../common/numbers';
 import { majority } from '../../../common/quorum';
@@ -76,21 +77,23 @@ function describeSlowDisks(
   const slowVoters = members.filter((member) => member.sample.role !== 'observer').length;
   const delaysWrites = present - slowVoters < majority(voters);
   const worst = durationText(Math.max(...slow.map(({ ms }) => ms)));
-  const times = slow.map(({ member, ms }) => `${nameServers([member])}: ${durationText(ms)}`);
+  const times = slow.map(({ member, ms }) =>
+    l10n.t('{0}: {1}', nameServers([member]), durationText(ms)),
+  );
   return {
     severity: delaysWrites ? 'error' : 'warning',
     title: l10n.t('Slow disk on {0}: fsync takes {1}', nameServers(members), worst),
     shortTitle: l10n.t('Slow disk: {0}', worst),
-    evidence: [
+    evidence: sentences(
       l10n.t(
         'Mean fsync time, which should be below {0} ms: {1}.',
         SLOW_FSYNC_MS,
-        times.join(', '),
+        commaList(times),
       ),
       delaysWrites
         ? l10n.t('Every write waits for a slow disk.')
         : l10n.t('Writes are still fast, because most voters have fast disks.'),
-    ].join(' '),
+    ),
     cause: l10n.t('Possible causes: a shared, throttled or failing disk.'),
     remedy: [
       { text: l10n.t("Check the disk's utilization on the host."), command: 'iostat -x 1' },

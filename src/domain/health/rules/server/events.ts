@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { sum, sumOf } from '../../../common/arithmetic';
+import { sentences } from '../../../common/joinText';
 import { capitalize } from '../../../common/language';
 import { formatCount, short } from '../../../common/numbers';
 import type { RuleFinding, RuleOutcome } from '../../../findings/rule';
@@ -153,11 +154,11 @@ export function recentlyStarted(observations: ServerObservations): RuleOutcome[]
   const started = recent.filter(({ sample }) => !hasRejoined(sample));
   const say = (members: readonly Answered[], text: (names: string) => string): string[] =>
     members.length > 0 ? [text(nameServers(members))] : [];
-  const evidence = [
+  const evidence = sentences(
     ...say(started, (names) => l10n.t('Started, or in a new role: {0}.', names)),
     ...say(rejoined, (names) => l10n.t('Rejoined after an election: {0}.', names)),
     ...say(failed, (names) => l10n.t('A critical thread has failed on {0}.', names)),
-  ].join(' ');
+  );
   const suspects = failed.length > 0 ? failed : recent;
   const common = { evidence, servers: memberAddresses(suspects), chart: 'elections' } as const;
   if (isUnplannedElection(latest) && failed.length === 0) {

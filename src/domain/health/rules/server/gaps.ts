@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { groupBy } from '../../../common/groupBy';
 import type { RuleGap } from '../../../findings/rule';
 import type { ServerRefusal } from '../../monitoring/ensembleSample';

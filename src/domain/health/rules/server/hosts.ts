@@ -1,6 +1,7 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { SERVER_LIMITS } from '../../../capacity/ensemble/limitTable';
 import { groupBy } from '../../../common/groupBy';
+import { clauses } from '../../../common/joinText';
 import { capitalize } from '../../../common/language';
 import { formatCount } from '../../../common/numbers';
 import { DAY_MS, formatDate } from '../../../common/time';
@@ -92,7 +93,7 @@ export function versionsDiffer(observations: ServerObservations): RuleResult {
     severity: 'info',
     title: l10n.t('The servers run different versions'),
     shortTitle: l10n.t('Mixed versions'),
-    evidence: l10n.t('{0}.', parts.join('; ')),
+    evidence: l10n.t('{0}.', clauses(parts)),
     remedy: [l10n.t('Finish the upgrade before using new features.')],
   };
 }

@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { SERVER_LIMITS } from '../../../capacity/ensemble/limitTable';
+import { sentences } from '../../../common/joinText';
 import { capitalize } from '../../../common/language';
 import { bytes, formatCount } from '../../../common/numbers';
 import type { RuleFinding, RuleOutcome, RuleResult } from '../../../findings/rule';
@@ -61,10 +62,10 @@ export function overloaded(observations: ServerObservations): RuleOutcome[] {
     severity: busy.some(({ last }) => isProven(last)) ? 'warning' : 'info',
     title: l10n.t('Requests queue up on {0}', nameServers(members)),
     shortTitle: l10n.t('Overloaded'),
-    evidence: [
+    evidence: sentences(
       l10n.t('Outstanding requests: {0}.', formatCount(queued)),
       ...(slowest > 0 ? [l10n.t('A request takes {0} on average.', durationText(slowest))] : []),
-    ].join(' '),
+    ),
     cause: hasSlowDisk
       ? l10n.t('They are probably waiting for the slow disk.')
       : members.some(({ sample }) => sample.totals.fsync === undefined)

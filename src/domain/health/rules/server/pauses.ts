@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
+import { sentences } from '../../../common/joinText';
 import { capitalize } from '../../../common/language';
 import { formatLongTime } from '../../../common/numbers';
 import { formatTime } from '../../../common/time';
@@ -157,13 +158,13 @@ function describeRecent(
     severity: isStalled ? 'error' : 'warning',
     title: describePause(pause),
     shortTitle: capitalize(l10n.t('{0} paused', nameServers([member]))),
-    evidence: [
+    evidence: sentences(
       ...(kind === 'ongoing' ? [] : [l10n.t('The pause ended at {0}.', time)]),
       ...(count > 1 ? [l10n.t('It has paused {0} times recently.', count)] : []),
       wasLeader
         ? l10n.t('While the leader pauses, all writes wait and sessions can expire.')
         : l10n.t('While a server pauses, its clients wait or move.'),
-    ].join(' '),
+    ),
     cause: pauseCause(),
     // A server that is still silent gets the same steps as one that we never saw answer.
     remedy:
@@ -187,10 +188,10 @@ function describeEarlier(member: MemberSample): RuleFinding | [] {
     severity: 'info',
     title: capitalize(l10n.t('{0} paused for {1} earlier', name, durationText(ms))),
     shortTitle: capitalize(l10n.t('{0} paused earlier', name)),
-    evidence: [
+    evidence: sentences(
       l10n.t('That is its longest pause since startup. Search its log for "Detected pause".'),
       ...(expired > 0 ? [l10n.t('Sessions it has expired since startup: {0}.', expired)] : []),
-    ].join(' '),
+    ),
     cause: pauseCause(),
     remedy: pauseRemedy(member),
     servers: [member.address],

@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
+import { sentences } from '../../../common/joinText';
 import { capitalize } from '../../../common/language';
 import { formatTime } from '../../../common/time';
 import type { RemedyStep } from '../../../findings/finding';
@@ -44,7 +45,7 @@ function describeClosedPorts(members: readonly MemberSample[]): RuleOutcome | un
     severity: 'error',
     title: l10n.t('Nothing is listening at {0}', listAddresses(closed)),
     shortTitle: l10n.t('Down'),
-    evidence: [l10n.t('Connections are refused.'), ...others.map(describeAbsence)].join(' '),
+    evidence: sentences(l10n.t('Connections are refused.'), ...others.map(describeAbsence)),
     remedy: [
       {
         text: l10n.t('Start ZooKeeper there. If it is running, check the port and any tunnel.'),
@@ -98,7 +99,7 @@ export function quorumLost(observations: ServerObservations): RuleResult {
       ? l10n.t('No quorum: the running servers have no leader')
       : l10n.t('No quorum: only {0} of {1} voters running', running, quorum.voters),
     shortTitle: l10n.t('No quorum'),
-    evidence: [...down.map(describeAbsence), describeNeed(quorum)].join(' '),
+    evidence: sentences(...down.map(describeAbsence), describeNeed(quorum)),
     cause: isEnough ? guessWhyLeaderless(sample) : undefined,
     remedy: [
       ...recoverySteps(isEnough ? voters.filter((one) => one.kind !== 'notAsked') : down),

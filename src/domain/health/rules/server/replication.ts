@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { sumOf } from '../../../common/arithmetic';
 import { capitalize } from '../../../common/language';
 import { formatCount, short, wholePercent } from '../../../common/numbers';

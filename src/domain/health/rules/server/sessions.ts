@@ -1,6 +1,7 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { sumOf } from '../../../common/arithmetic';
 import { groupBy } from '../../../common/groupBy';
+import { commaList, sentences } from '../../../common/joinText';
 import { formatCount } from '../../../common/numbers';
 import { formatTime } from '../../../common/time';
 import type { RuleFinding, RuleOutcome } from '../../../findings/rule';
@@ -141,7 +142,7 @@ function describeBurst(burst: Burst, observations: ServerObservations): RuleFind
     expired === 1
       ? l10n.t('1 session expired at {0}', time)
       : l10n.t('{0} sessions expired at {1}', count, time);
-  const withClients = [evidence, ...nameDeparted(burst, observations)].join(' ');
+  const withClients = sentences(evidence, ...nameDeparted(burst, observations));
   if (pause) {
     const blame = l10n.t(
       '{0} sessions expired at {1} after {2} paused for {3}',
@@ -156,7 +157,7 @@ function describeBurst(burst: Burst, observations: ServerObservations): RuleFind
       ...(isLarge
         ? { severity: 'error', title: blame, evidence }
         : { severity: 'info', title, evidence: withClients }),
-      cause: `${l10n.t('{0}.', describePause(pause))} ${pauseCause()}`,
+      cause: sentences(l10n.t('{0}.', describePause(pause)), pauseCause()),
       remedy: [
         ...pauseRemedy(pause.member),
         l10n.t('Give clients a session timeout longer than such pauses.'),
@@ -194,5 +195,5 @@ function nameDeparted({ since, until }: Burst, { departures = [] }: ServerObserv
           .sort(([, a], [, b]) => b.length - a.length)
           .slice(0, MAX_NAMED_CLIENTS)
           .map(([host, group]) => `${displayName(host)} (${group.length})`);
-  return [l10n.t('Clients that disappeared around then: {0}.', names.join(', '))];
+  return [l10n.t('Clients that disappeared around then: {0}.', commaList(names))];
 }

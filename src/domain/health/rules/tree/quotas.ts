@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
+import { sentences } from '../../../common/joinText';
 import { bytes, formatCount } from '../../../common/numbers';
 import type { RuleFinding } from '../../../findings/rule';
 import { LIMIT_WARNING } from '../../../findings/thresholds';
@@ -20,7 +21,7 @@ export function judgeQuota({ path, unit, used, soft, hard }: QuotaUse): RuleFind
   const amount = (value: number): string =>
     unit === 'bytes' ? bytes(value) : l10n.t('{0} znodes', formatCount(value));
   const describe = (limit: number, effect: string) => ({
-    evidence: `${l10n.t('Using {0} of {1}.', amount(used), amount(limit))} ${effect}`,
+    evidence: sentences(l10n.t('Using {0} of {1}.', amount(used), amount(limit)), effect),
     remedy: [l10n.t('Raise the quota, or have the application delete unneeded znodes.')],
     paths: [path],
   });

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { bytes, formatCount, wholePercent, formatLongTime } from '../../../common/numbers';
 import type { Severity } from '../../../findings/finding';
 import type { RuleFinding, RuleStep } from '../../../findings/rule';

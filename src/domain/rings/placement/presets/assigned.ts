@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { problem, type Result } from '../../../common/problem';
 import { crc32 } from '../hashes/crc';
 import { fnv1a32 } from '../hashes/fnv';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { doublePoints, equal, float32Points } from './counts';
 import { MD5, spymemcachedHashes } from './hashNames';
 import { choiceOption, integer, number, textValue } from './options';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import type { PlacedServer } from '../lookup/points';
 import type { Preset, Warning } from '../types';
 import { float32Points, libketamaPoints } from './counts';

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { LookupTable } from '../lookup/table';
 import type { Preset } from '../types';
 import { XXH64 } from './hashNames';

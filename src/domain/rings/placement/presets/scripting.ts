@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import type { Limbs } from '../hashes/limbs';
 import { md5Words } from '../hashes/md5';
 import { doublePoints, integerPoints, perWeight } from './counts';

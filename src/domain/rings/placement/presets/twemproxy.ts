@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { encodeUtf8 } from '../../../common/textCoding';
 import { createTagExtractor } from '../hashes/tags';
 import type { PlacedServer } from '../lookup/points';

@@ -1,4 +1,5 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
+import { commaList, sentences } from '../../../../domain/common/joinText';
 import { formatCount } from '../../../../domain/common/numbers';
 import { displayName, summarizePaths } from '../../../../domain/znodes/displayName';
 import { rebasePath } from '../../subtree/copyPaths';
@@ -37,7 +38,7 @@ export function previewCopy(plan: CopyPlan, conflicts: 'skip' | 'overwrite'): st
   const isSingle = counts.znodes === 1;
   const lines = isSingle ? [] : [describeSize(counts)];
   if (missing.length > 0) {
-    const names = missing.map((path) => displayName(path)).join(', ');
+    const names = commaList(missing.map((path) => displayName(path)));
     lines.push(l10n.t('These parents will be created, without data: {0}', names));
   }
   const add = (count: number, sentence: (count: string) => string): void => {
@@ -100,10 +101,10 @@ export function describeCopyOutcome(
 ): string {
   const { created, updated, skipped, deleted, remaining, stop } = outcome;
   const isMove = verb !== 'copy';
-  const sentences: string[] = [];
+  const parts: string[] = [];
   if (stop) {
     const why = describeStop(stop);
-    sentences.push(
+    parts.push(
       isMove
         ? l10n.t('Moving {0} to {1} stopped: {2}.', ...endpoints, why)
         : l10n.t('Copying {0} to {1} stopped: {2}.', ...endpoints, why),
@@ -111,30 +112,28 @@ export function describeCopyOutcome(
     );
     if (isMove) {
       const left = formatCount(remaining);
-      sentences.push(
+      parts.push(
         l10n.t('Deleted from the source: {0}; remaining: {1}.', formatCount(deleted), left),
       );
       const isHalfDone = created + updated + deleted > 0 && remaining > 0;
       if (isHalfDone && stop.reason !== 'noPermission')
-        sentences.push(l10n.t('Repeat the move to finish it.'));
+        parts.push(l10n.t('Repeat the move to finish it.'));
     }
   } else {
     const done = describeDone(verb, endpoints);
     const count = created + updated;
-    sentences.push(
-      count > 1 ? l10n.t('{0} ({1}).', done, countZnodes(count)) : l10n.t('{0}.', done),
-    );
+    parts.push(count > 1 ? l10n.t('{0} ({1}).', done, countZnodes(count)) : l10n.t('{0}.', done));
   }
-  if (outcome.isUnknown) sentences.push(l10n.t('The last request may or may not have succeeded.'));
+  if (outcome.isUnknown) parts.push(l10n.t('The last request may or may not have succeeded.'));
   if (skipped > 0) {
     const count = formatCount(skipped);
-    sentences.push(
+    parts.push(
       isMove
         ? l10n.t('Skipped and still in the source: {0}.', count)
         : l10n.t('Skipped: {0}.', count),
     );
   }
-  return sentences.join(' ');
+  return sentences(parts);
 }
 
 function describeDone(verb: CopyVerb, endpoints: CopyEndpoints): string {

@@ -1,6 +1,7 @@
-import * as l10n from '@vscode/l10n';
 import { assertNever } from '../../../../base/assert';
+import * as l10n from '../../../../base/l10n';
 import { UserError } from '../../../../base/userError';
+import { sentences } from '../../../../domain/common/joinText';
 import { bytes, formatCount } from '../../../../domain/common/numbers';
 import { displayName, summarizePaths } from '../../../../domain/znodes/displayName';
 import { isWithin, ROOT, SYSTEM, type ZPath } from '../../../../domain/znodes/path';
@@ -92,9 +93,9 @@ export function describeObstacle({ kind, path }: Obstacle): string {
 /** Summarizes the result of a deletion, with exact counts. */
 export function describeDeletion(paths: readonly ZPath[], outcome: DeleteOutcome): string {
   const { deleted, remaining, vanished, unknown, unjournaled, stop } = outcome;
-  const sentences: string[] = [];
-  if (stop) sentences.push(l10n.t('The deletion stopped: {0}.', describeStop(stop)));
-  sentences.push(
+  const parts: string[] = [];
+  if (stop) parts.push(l10n.t('The deletion stopped: {0}.', describeStop(stop)));
+  parts.push(
     stop
       ? l10n.t('Deleted: {0}; remaining: {1}.', formatCount(deleted), formatCount(remaining))
       : deleted <= paths.length
@@ -102,14 +103,14 @@ export function describeDeletion(paths: readonly ZPath[], outcome: DeleteOutcome
         : l10n.t('Deleted {0} ({1}).', summarizePaths(paths), countZnodes(deleted)),
   );
   if (vanished > 0) {
-    sentences.push(l10n.t('Already deleted by another client: {0}.', formatCount(vanished)));
+    parts.push(l10n.t('Already deleted by another client: {0}.', formatCount(vanished)));
   }
   if (unknown > 0) {
-    sentences.push(l10n.t('No response, outcome unknown: {0}.', formatCount(unknown)));
+    parts.push(l10n.t('No response, outcome unknown: {0}.', formatCount(unknown)));
   }
   if (unjournaled > 0) {
     const count = countZnodes(unjournaled);
-    sentences.push(l10n.t('Cannot be restored, because the data cannot be read: {0}.', count));
+    parts.push(l10n.t('Cannot be restored, because the data cannot be read: {0}.', count));
   }
-  return sentences.join(' ');
+  return sentences(parts);
 }

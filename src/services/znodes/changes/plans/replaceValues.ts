@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { UserError } from '../../../../base/userError';
 import { decodeUtf8, encodeUtf8 } from '../../../../domain/common/textCoding';
 import { displayName } from '../../../../domain/znodes/displayName';

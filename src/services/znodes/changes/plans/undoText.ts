@@ -1,5 +1,6 @@
-import * as l10n from '@vscode/l10n';
 import { assertNever } from '../../../../base/assert';
+import * as l10n from '../../../../base/l10n';
+import { sentences } from '../../../../domain/common/joinText';
 import { displayName, summarizePaths } from '../../../../domain/znodes/displayName';
 import type { JournaledChange } from '../../undo/journal';
 import type { ApplyOutcome } from '../changePlan';
@@ -51,7 +52,7 @@ export function previewRestore({ changes }: Review, settled: number): string[] {
   add(updates.length, (count) => l10n.t('{0} will be reverted.', count));
   add(deletes.length, (count) => l10n.t('{0} that the change created will be deleted.', count));
   add(settled, (count) => l10n.t('Already in the previous state: {0}.', count));
-  return lines.length > 0 ? [lines.join(' ')] : [];
+  return lines.length > 0 ? [sentences(lines)] : [];
 }
 
 /** Summarizes how many znodes an undo restored and deleted. */

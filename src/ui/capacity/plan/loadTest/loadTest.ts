@@ -1,8 +1,9 @@
-import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import * as l10n from '../../../../base/l10n';
 import { UserError } from '../../../../base/userError';
 import { describeThroughput } from '../../../../domain/capacity/plan/throughput';
 import type { PlanFacts } from '../../../../domain/capacity/report/plan';
+import { sentences } from '../../../../domain/common/joinText';
 import { findLoadRefusal } from '../../../../domain/znodes/connection/loadRefusal';
 import {
   describeSteppedOutcome,
@@ -62,7 +63,7 @@ export async function loadTest(services: Services, target: unknown): Promise<voi
     message: stepped
       ? l10n.t('Raise the planned load on {0} until it can’t keep up?', name)
       : l10n.t('Put as much load on {0} as it can handle?', name),
-    detail: [
+    detail: sentences(
       l10n.t(
         'For up to {0} seconds, its other clients will be slow and may lose their sessions. The test uses its own znode, which it deletes afterward, and writes up to 1 GB to each server’s log. No server is stopped.',
         test.seconds,
@@ -76,7 +77,7 @@ export async function loadTest(services: Services, target: unknown): Promise<voi
           ]
         : []),
       ...(leftovers.length > 0 ? [describeLeftovers(leftovers)] : []),
-    ].join(' '),
+    ),
     action: l10n.t('Start Load Test'),
   });
   if (!agreed) return;

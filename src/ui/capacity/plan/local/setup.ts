@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import { relativeFolder } from '../../../../domain/capacity/config/common/inside';
 import {
   cfgNumber,

@@ -1,9 +1,10 @@
 import { readdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import * as l10n from '@vscode/l10n';
 import { abortable } from '../../../../base/async';
+import * as l10n from '../../../../base/l10n';
 import { UserError } from '../../../../base/userError';
+import { commaList } from '../../../../domain/common/joinText';
 import type { ServerEntry } from '../../../../domain/common/serverLine';
 import {
   countEnsembleMembers,
@@ -89,7 +90,7 @@ async function stopOutdatedServers(
     const agreed = await ui.confirm({
       message: l10n.t(
         'Stop {0} and start all servers?',
-        others.map(({ title }) => title).join(', '),
+        commaList(others.map(({ title }) => title)),
       ),
       detail: l10n.t(
         'The servers that are still running were started from different or unknown files. They would form a separate ensemble next to the new servers. Their data is kept.',

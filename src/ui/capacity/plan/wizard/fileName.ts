@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import type { PromptHeader } from '../../../shared/prompts/prompter';
 import type { PlanFolder, PlanWizard } from './draft';
 

@@ -1,4 +1,4 @@
-import * as l10n from '@vscode/l10n';
+import * as l10n from '../../../../base/l10n';
 import type { Goal } from '../../../../domain/capacity/goal';
 import type { PlanInput } from '../../../../domain/capacity/inputs/inputFields';
 import { evaluate, type Evaluation } from '../../../../domain/capacity/plan/evaluate';
@@ -33,6 +33,7 @@ import { formatGoalValues } from '../../../../domain/capacity/report/resultText'
 import type { ReportNearest } from '../../../../domain/capacity/report/types';
 import { wrapLine } from '../../../../domain/common/columns';
 import { measureOf } from '../../../../domain/common/fields/fields';
+import { sentences } from '../../../../domain/common/joinText';
 import { isProblems, type Problem } from '../../../../domain/common/problem';
 import { parseQuantity } from '../../../../domain/common/quantity';
 import { type PickItem, type PromptHeader, WentBack } from '../../../shared/prompts/prompter';
@@ -86,7 +87,7 @@ async function change(
     const others = USE_NAMES.filter((name) => !wizard.uses.includes(name));
     addWorkload(wizard, await wizard.ui.pick({ ...header, ...useQuestion(others) }));
   } else if ('path' in choice) {
-    const title = `${header.title}: ${formatPathLabel(choice.path)}`;
+    const title = l10n.t('{0}: {1}', header.title, formatPathLabel(choice.path));
     await askPlanInput(wizard, { ...header, title }, choice);
   } else {
     for (const { input, to } of choice.changes) storeAnswer(wizard, parseFieldPath(input), to);
@@ -216,7 +217,7 @@ async function askValue(
   const shown = formatInput(path, field, current);
   const text = await ui.input({
     ...question,
-    prompt: [asked, formatTypicalRange(field, measure)].filter(Boolean).join(' '),
+    prompt: sentences(asked, formatTypicalRange(field, measure)),
     placeholder: field.isOpen
       ? l10n.t('Leave empty if you don’t know')
       : formatValidRange(field, measure),
