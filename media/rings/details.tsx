@@ -61,5 +61,11 @@ function formatEvent({ time, text, moved, of }: RingEvent): string {
   const event = `${formatTime(time, Date.now())} ${text}`;
   if (moved === undefined) return event;
   const share = sharePercent(moved);
-  return `${event}, ${of === 'keys' ? l10n.t('{0} of keys moved', share) : l10n.t('{0} of the hash space moved', share)}`;
+  return l10n.t(
+    '{0}, {1}',
+    event,
+    of === 'keys'
+      ? l10n.t('{0} of keys moved', share)
+      : l10n.t('{0} of the hash space moved', share),
+  );
 }

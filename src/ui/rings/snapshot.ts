@@ -132,11 +132,13 @@ function formatChoice({
 }: SnapshotInput): Pick<RingSnapshot, 'kind' | 'kinds'> {
   if (!('path' in members)) return { kind: '', kinds: [] };
   const detected =
-    members.layout === undefined && feed.kind ? ` (${getFormat(feed.kind).label()})` : '';
+    members.layout === undefined && feed.kind
+      ? l10n.t('Detected ({0})', getFormat(feed.kind).label())
+      : l10n.t('Detected');
   return {
     kind: members.layout ?? '',
     kinds: [
-      { id: '', label: l10n.t('Detected{0}', detected) },
+      { id: '', label: detected },
       ...FORMATS.map((format) => ({ id: format.kind, label: format.label() })),
     ],
   };
@@ -153,7 +155,11 @@ function describeSource(members: RingMembers, { connections }: SnapshotContext):
         : l10n.t('{0} in {1}', pool, file),
     );
   }
-  return `${connections.find(members.connection)?.name ?? members.connection}: ${displayName(members.path)}`;
+  return l10n.t(
+    '{0}: {1}',
+    connections.find(members.connection)?.name ?? members.connection,
+    displayName(members.path),
+  );
 }
 
 function emptyMessage({ choices, feed }: SnapshotInput): string {

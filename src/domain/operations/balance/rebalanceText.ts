@@ -103,7 +103,8 @@ export function describeProtected({ protectedCounts, willBeEven }: RebalancePlan
       ? l10n.t('These protected sessions stay connected:')
       : l10n.t('These protected sessions stay connected, which prevents an even result:'),
     ...[...protectedCounts].map(
-      ([protection, count]) => `  ${describeProtection(protection)}: ${formatCount(count)}`,
+      ([protection, count]) =>
+        `  ${l10n.t('{0}: {1}', describeProtection(protection), formatCount(count))}`,
     ),
   ];
 }
