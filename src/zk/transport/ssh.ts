@@ -198,11 +198,13 @@ async function openSocks(
     const name = Buffer.from(target.host);
     const { port: to } = target;
     socket.write(HELLO);
-    await read(socket, 2);
+    await read(socket, 2, l10n.t('the SSH tunnel was closed'));
     socket.write(Buffer.from([...CONNECT, name.length, ...name, to >> 8, to & 0xff]));
-    const reply = await read(socket, REPLY_BYTES);
+    // If it can't reach the server, OpenSSH closes the socket instead of replying with a failure.
+    const unreachable = l10n.t('{0} cannot be reached from the SSH host', formatHost(target));
+    const reply = await read(socket, REPLY_BYTES, unreachable);
     if (reply[1] === 0) return socket;
-    throw new UserError(l10n.t('{0} cannot be reached from the SSH host', `${target.host}:${to}`));
+    throw new UserError(unreachable);
   } catch (error) {
     socket.destroy();
     throw error;
@@ -212,7 +214,7 @@ async function openSocks(
   }
 }
 
-function read(socket: Socket, length: number): Promise<Buffer> {
+function read(socket: Socket, length: number, closedMessage: string): Promise<Buffer> {
   return new Promise((done, fail) => {
     const stop = (): void => {
       socket.off('readable', take).off('error', fail).off('close', onClose);
@@ -223,7 +225,7 @@ function read(socket: Socket, length: number): Promise<Buffer> {
       stop();
       done(bytes);
     };
-    const onClose = (): void => fail(new UserError(l10n.t('the SSH tunnel was closed')));
+    const onClose = (): void => fail(new UserError(closedMessage));
     socket.on('readable', take).on('error', fail).on('close', onClose);
     take();
   });

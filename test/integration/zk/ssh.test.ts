@@ -67,6 +67,12 @@ it('shares one tunnel through a jump host for sessions and four-letter words', a
   expect(await tunnels()).toHaveLength(1);
 });
 
+it('blames the server, not the tunnel, when the server is down', async () => {
+  await expect(sendFourLetterWord('127.0.0.1', 2, 'srvr', through('inner'))).rejects.toThrow(
+    '127.0.0.1:2 cannot be reached from the SSH host',
+  );
+});
+
 it("uses a saved connection's tunnel", async () => {
   const { connectString } = server;
   saveConnections([
