@@ -9,13 +9,12 @@ import {
   findLogOrigin,
   prepareServerLogs,
   type ServerLogs,
+  suggestLogCommands,
 } from '../../services/health/check/serverLogs';
 import { Commands } from '../shared/host/contributions';
 import { askFilesToOpen } from '../shared/host/focus';
 import { Canceled, type Prompter } from '../shared/prompts/prompter';
 import type { Services } from '../shared/services';
-
-const EXAMPLES = ['ssh {host} journalctl -u zookeeper -n 500', 'docker logs --tail 500 {host}'];
 
 /**
  * Reads a connection's logs, and asks how if it doesn't know yet.
@@ -36,7 +35,8 @@ export async function readConnectionLogs(
   const setting = connections.commandSetting(connectionId, 'logCommand');
   const saved = setting.read();
   const known = askAgain ? undefined : findLogOrigin(saved, profile.addressMap);
-  const origin = known ?? (await askCommand(ui, title, saved));
+  const offered = [saved, ...suggestLogCommands(profile.addressMap)];
+  const origin = known ?? (await askCommand(ui, title, offered));
   if (origin === undefined) {
     const files = await askFilesToOpen({ title, canSelectMany: true });
     if (!files) throw new Canceled();
@@ -71,8 +71,12 @@ export async function readConnectionLogs(
 }
 
 /** Returns undefined if the user would rather choose files. */
-async function askCommand(ui: Prompter, title: string, saved: string): Promise<string | undefined> {
-  const commands = [...new Set([saved, ...EXAMPLES])].filter(Boolean);
+async function askCommand(
+  ui: Prompter,
+  title: string,
+  offered: readonly string[],
+): Promise<string | undefined> {
+  const commands = [...new Set(offered)].filter(Boolean);
   const value = await ui.pick({
     title,
     placeholder: l10n.t('Choose a command to edit, or log files'),

@@ -2,6 +2,7 @@ import { expect, it, vi } from 'vitest';
 import {
   prepareServerLogs,
   type ServerLogOptions,
+  suggestLogCommands,
 } from '../../../../../src/services/health/check/serverLogs';
 
 const read = async (origin: string, options: Partial<ServerLogOptions> = {}) =>
@@ -32,4 +33,12 @@ it.each([
   ['echo {id}', 30_000, 'ID is unknown'],
 ])('says why %s gives no log', async (command, timeoutMs, reason) => {
   expect((await read(command, { timeoutMs })).gaps[0]?.reason).toContain(reason);
+});
+
+it.each([
+  [undefined, 'ssh {host}'],
+  [{ '*': 'kubernetes://prod/zk' }, 'ssh {host}'],
+  [{ '*': 'ssh://me@bastion:2222' }, 'ssh -J me@bastion:2222 {host}'],
+])('with the address map %j, suggests reading logs with %s', (addressMap, ssh) => {
+  expect(suggestLogCommands(addressMap)[0]).toBe(`${ssh} journalctl -u zookeeper -n 500`);
 });
