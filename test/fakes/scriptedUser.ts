@@ -54,6 +54,8 @@ export class ScriptedUser implements Prompter {
   readonly notices: Notice[] = [];
   /** The items of each quick pick. */
   readonly offered: (readonly PickItem<unknown>[])[] = [];
+  /** The buttons of each modal dialog. The first is the default. */
+  readonly buttons: string[][] = [];
   /** The progress messages that tasks reported. */
   readonly progressReports: string[] = [];
   /** The initial value of each input box. */
@@ -137,6 +139,7 @@ export class ScriptedUser implements Prompter {
   }
 
   decide<T>({ message, detail, actions }: Decision<T>): Promise<T | undefined> {
+    this.buttons.push(actions.map(({ label }) => label));
     return this.answer({ title: message }, detail, (answer) => {
       if (typeof answer !== 'object' || !('press' in answer)) {
         throw new Error(`${show(answer)} presses nothing`);

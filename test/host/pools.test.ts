@@ -104,16 +104,26 @@ describe('server pools in configuration files', () => {
     assert.equal(titles[299], 'Hash ring');
   });
 
+  const waitForTab = async (title: string): Promise<void> => {
+    const labels = () =>
+      vscode.window.tabGroups.all.flatMap(({ tabs }) => tabs.map((t) => t.label));
+    await until('the ring is there', () => labels().includes(title));
+  };
+
   const openRing = async (path: string, title: string): Promise<void> => {
     await vscode.window.showTextDocument(vscode.Uri.file(path));
     const [ring] = await lensesOf(path);
     assert.ok(ring);
     const args = (ring.arguments ?? []) as unknown[];
     await vscode.commands.executeCommand(ring.command, ...args);
-    const labels = () =>
-      vscode.window.tabGroups.all.flatMap(({ tabs }) => tabs.map((t) => t.label));
-    await until('the ring is there', () => labels().includes(title));
+    await waitForTab(title);
   };
+
+  it('opens the ring of the active file from the Command Palette', async () => {
+    await vscode.window.showTextDocument(vscode.Uri.file(file));
+    await vscode.commands.executeCommand('zookeeperWorkbench.ring.open');
+    await waitForTab('Ring of cache');
+  });
 
   it('opens the live ring of the registry that a Dubbo file names', async () => {
     const zookeeper = await startZooKeeper();

@@ -12,6 +12,7 @@ import { plainText } from '../shared/text/plainText';
 import { attachRing, createQuestionContext, type RingHostServices } from './attach';
 import { chooseRing, findSuitableZnode } from './chooseRing';
 import { RingFolder } from './folder';
+import { listRingPools } from './poolLenses';
 import { RingQuestions } from './questions';
 import { findRegistryRing, type RegistryTarget } from './registryLink';
 
@@ -67,9 +68,19 @@ export function openPool(
   attachRing(panel, { members, options: {}, whatIf: EMPTY_WHAT_IF }, services, folder);
 }
 
-/** Opens the ring of the selected or open znode. If there is none, prompts for the servers. */
-export async function askForRing(services: Services): Promise<void> {
-  const { selection } = services;
+/**
+ * Opens the ring of a pool in `config`, or else of the selected or open znode. If there is none,
+ * prompts for the servers.
+ * @param config the active document, if it may define pools
+ */
+export async function askForRing(services: Services, config?: vscode.TextDocument): Promise<void> {
+  const { selection, ui } = services;
+  const [first, ...others] = config ? listRingPools(config) : [];
+  if (config && first !== undefined) {
+    const items = [first, ...others].map((value) => ({ label: plainText(value), value }));
+    const question = { title: l10n.t('Show Hash Ring'), placeholder: l10n.t('Which pool?'), items };
+    return openPool(services, config.uri, others.length > 0 ? await ui.pick(question) : first);
+  }
   const questions = new RingQuestions(createQuestionContext(services, RingFolder.forWindow()));
   const members =
     (await findSuitableZnode(services, selection.current)) ??

@@ -138,6 +138,13 @@ function warningLenses(uri: vscode.Uri, pool: NamedRing): vscode.CodeLens[] {
   return [new vscode.CodeLens(rangeOf(pool), command)];
 }
 
+/** Returns the names of a document's pools that have a ring. */
+export function listRingPools(document: vscode.TextDocument): string[] {
+  const pools = tryReadPools(document.getText(), document.fileName);
+  if (pools instanceof BudgetError) return [];
+  return [...new Set(pools.filter(hasRing).map(({ name }) => name))];
+}
+
 const hasRing = (pool: Pool): pool is NamedRing => !('reason' in pool);
 
 function tryReadPools(text: string, fileName: string): Pool[] | BudgetError {

@@ -21,7 +21,7 @@ export function registerRing(services: Services): vscode.Disposable {
     if (file instanceof vscode.Uri && typeof pool === 'string') {
       openPool(services, file, pool, since === 'commit' ? since : undefined);
     } else if (isRegistryTarget(file)) await openRegistryRing(services, file);
-    else await askForRing(services);
+    else await askForRing(services, findActivePoolFile());
   };
   const lenses: vscode.CodeLensProvider = {
     provideCodeLenses: async (document) =>
@@ -65,6 +65,12 @@ const POOL_FILES: vscode.DocumentFilter[] = [
   '**/*{consumer,provider}*.xml',
   '**/{*dubbo*,application*}.{xml,yml,yaml,properties}',
 ].map((pattern) => ({ pattern }));
+
+function findActivePoolFile(): vscode.TextDocument | undefined {
+  const document = vscode.window.activeTextEditor?.document;
+  const isOnDisk = document?.uri.scheme === 'file';
+  return isOnDisk && vscode.languages.match(POOL_FILES, document) > 0 ? document : undefined;
+}
 
 const isRegistryTarget = (value: unknown): value is RegistryTarget =>
   isObject(value) && 'hosts' in value && 'consumer' in value;

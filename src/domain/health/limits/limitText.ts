@@ -193,6 +193,10 @@ export function answerLimits(limits: readonly Limit[]): [headline: string, ...se
       l10n.t('Forecast: {0}.', range),
       ...describeTrend(nearest),
     ];
+  // By default, servers report so little that every known limit is an assumption.
+  const hasEvidence = limits.some((one) => one.share !== undefined && basisOf(one) !== 'assumed');
+  const reassure = (verdict: string): string =>
+    hasEvidence ? verdict : l10n.t('Possibly big enough');
   // Growth that is leveling off has an earliest date, but no likely one.
   const unclear = limits.filter(
     ({ forecast }) =>
@@ -202,7 +206,7 @@ export function answerLimits(limits: readonly Limit[]): [headline: string, ...se
   if (unclear.length > 0) {
     const names = unclear.map((limit) => limit.title).join(' · ');
     return [
-      l10n.t('Big enough for now'),
+      reassure(l10n.t('Big enough for now')),
       fact,
       l10n.t('Changing, with no clear trend: {0}.', names),
     ];
@@ -217,10 +221,10 @@ export function answerLimits(limits: readonly Limit[]): [headline: string, ...se
           'At the current growth, no limit with a history is likely to be reached within 3 years.',
         )
       : l10n.t('Nothing with a history is growing.');
-    return [l10n.t('Big enough'), fact, outlook];
+    return [reassure(l10n.t('Big enough')), fact, outlook];
   }
   const days = Math.max(...lacking.map((forecast) => forecast.days));
   const needed = lacking[0]?.daysNeeded ?? 0;
   const outlook = l10n.t('Not enough history for a forecast: {0} of {1} days.', days, needed);
-  return [l10n.t('Big enough for now'), fact, outlook];
+  return [reassure(l10n.t('Big enough for now')), fact, outlook];
 }

@@ -49,7 +49,7 @@ export async function askSshHost(wizard: Wizard): Promise<void> {
   const gateway = gatewayOf(draft.addressMap) ?? '';
   const host = await ui.input({
     ...wizard.header,
-    prompt: l10n.t('SSH host, as you would pass it to ssh'),
+    prompt: l10n.t('SSH host: a name from your SSH config, or user@host:port'),
     placeholder: 'user@bastion.example.com',
     value: isSshHost(gateway) ? gateway.slice(SSH.length) : '',
     validate: (text) =>

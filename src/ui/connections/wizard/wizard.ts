@@ -156,14 +156,15 @@ function askForRemedy(
   const options = remedies(outcome, wizard.draft).map((remedy) =>
     remedy.createsChroot && answers.readOnly ? allowWrites : remedy,
   );
+  const retry: Remedy = { label: l10n.t('Try Again') };
+  // A denied SSH login is most often a mistyped password.
+  const isTypoLikely = outcome.kind === 'refused' && outcome.failure.kind === 'sshLogin';
+  const choices = isTypoLikely ? [retry, ...options] : [...options, retry];
   return withProductionLabel(answers, wizard.ui).decide<Remedy | 'saveAnyway'>({
     message: reason,
     detail: advice,
     actions: [
-      ...[...options, { label: l10n.t('Try Again') }].map((value) => ({
-        label: value.label,
-        value,
-      })),
+      ...choices.map((value) => ({ label: value.label, value })),
       { label: l10n.t('Save Anyway'), value: 'saveAnyway' },
     ],
   });

@@ -77,6 +77,16 @@ describe('the limits of a live ensemble', () => {
     expect(report.passed).toHaveLength(1);
   });
 
+  test('does not call an ensemble big enough on assumptions alone', () => {
+    const refusal = { source: 'conf', reason: 'not in the whitelist', remedy: undefined };
+    const refused = { kind: 'refused', refusal } as const;
+    const details = () => ({ at: 0, conf: refused, clients: refused });
+    const { limits, headline } = assess({ observations: observeThree(3, undefined, details) });
+    const known = limitsJson(limits).filter(({ used, limit }) => used !== null && limit !== null);
+    expect(new Set(known.map(({ basis }) => basis))).toEqual(new Set(['assumed']));
+    expect(headline).toMatch(/^Possibly big enough, but \d limits are not known$/);
+  });
+
   test('mentions a limit once it is close, until a finding does', () => {
     const lineAt = (max: number) => {
       const { limits, report } = assess({

@@ -62,6 +62,14 @@ describe('a failed connection test', () => {
     expect(result).toMatchObject({ test: 'passed', answers: { addressMap } });
   });
 
+  it('offers another try first after a denied SSH login', async () => {
+    const { user } = await run({
+      answers: [ADDRESS, { press: 'Try Again' }],
+      outcomes: [refused('sshLogin'), CONNECTED],
+    });
+    expect(user.buttons).toEqual([['Try Again', 'Through SSH Host…', 'Save Anyway']]);
+  });
+
   it('offers to use the name in the certificate or skip the name check', async () => {
     const names = ['*.kafka.svc', 'lab-zookeeper-client.kafka.svc'];
     const failure = { kind: 'otherName', server: 'zk1:2181', message: '', names } as const;
