@@ -182,7 +182,7 @@ export const NGINX_KEYS = '# What your keys are: this variable, or any other.';
 
 /**
  * Generates a twemproxy (nutcracker) pool. A server name, if present, is hashed instead of the
- * address.
+ * address. `server_connections` is no limit, and stays 1: with more, a get can overtake a set.
  */
 function writeTwemproxy(pool: CheckedPool): string {
   const { options, preset, servers } = pool;
@@ -196,7 +196,6 @@ function writeTwemproxy(pool: CheckedPool): string {
     '  # Ejecting a server moves its keys while it is down; false keeps every key where it is.',
     `  auto_eject_hosts: ${pool.ejects === true}`,
     `  timeout: ${pool.requestTimeoutMs}`,
-    pool.maxConnections !== undefined && `  server_connections: ${pool.maxConnections}`,
     '  servers:',
     ...servers
       .filter(isUp)

@@ -46,6 +46,11 @@ describe('pool configuration', () => {
     );
   });
 
+  it('keeps twemproxy at one connection per server, so that a get can’t overtake a set', () => {
+    const text = textOf({ servers: SERVERS, preset: 'twemproxy-ketama', maxConnections: 7 });
+    expect(text).not.toContain('server_connections');
+  });
+
   it('sets explicit server IDs for HAProxy', () => {
     const servers = [...SERVERS, { address: '[::1]:80', id: 1 }];
     const text = textOf({ servers, preset: 'haproxy-consistent', maxConnections: 40 });
