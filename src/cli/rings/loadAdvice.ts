@@ -50,6 +50,7 @@ export class LoadAdvisor {
     const fix = findBalanceFix(placement, isComplete ? traffic : undefined, hot);
     const lines = [...describeHotKeys(hotKeys), ...(fix ? [describeBalanceFix(fix)] : [])];
     return {
+      counted: this.tally.hasRepeats ? 'requests' : 'keys',
       fields: { ...(requests > 0 && { hotKeys }), fix: fix && { ...fix, whatIf: undefined } },
       text: lines.length > 0 ? `\n${lines.join('\n')}\n` : '',
     };

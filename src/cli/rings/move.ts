@@ -17,6 +17,7 @@ import {
   explainMovement,
 } from '../../domain/rings/placement/movementCauses';
 import type { Placement } from '../../domain/rings/placement/placement';
+import { KeyTally } from '../../domain/rings/placement/traffic';
 import type { RingState } from '../../domain/rings/ringState';
 import { listNewWarnings, movementJson, ringHeadJson } from '../../services/rings/ringJson';
 import { defineCommand, EXIT, JSON_OPTION, UsageError } from '../shared/command';
@@ -27,6 +28,7 @@ import {
   type GivenKeys,
   type KeyValues,
   readKeys,
+  toByteString,
   withKeyArguments,
 } from './keys';
 import { PLACEMENT_USAGE } from './placementArguments';
@@ -97,6 +99,7 @@ interface MoveOptions extends KeyValues {
 interface KeyCount {
   readonly keys: number;
   readonly movedKeys: number;
+  readonly counted: 'keys' | 'requests';
 }
 
 interface MovementReport extends ExplainedMovement {
@@ -149,7 +152,9 @@ export async function printMovement(
 
 function formatText(report: MovementReport): string {
   const { unknown, moved, error, causes, moduloMoved, needless, keyCount, servers } = report;
-  const counted = keyCount ? [`moved keys\t${keyCount.movedKeys}\tof ${keyCount.keys}`] : [];
+  const counted = keyCount
+    ? [`moved ${keyCount.counted}\t${keyCount.movedKeys}\tof ${keyCount.keys}`]
+    : [];
   if (unknown) return keyCount?.keys ? `\n${counted.join()}\n` : `moved\tunknown\t${unknown}\n`;
   const lines = [
     error > 0 ? `moved\t${moved.toFixed(6)}\t+-${error.toFixed(6)}` : `moved\t${moved.toFixed(6)}`,
@@ -167,7 +172,7 @@ function formatText(report: MovementReport): string {
 function formatMarkdown(report: MovementReport): string {
   const { unknown, moduloMoved, needless, keyCount, servers } = report;
   const counted = keyCount
-    ? [`Of the ${keyCount.keys} given keys, ${keyCount.movedKeys} move.`]
+    ? [`Of the ${keyCount.keys} given ${keyCount.counted}, ${keyCount.movedKeys} move.`]
     : [];
   if (unknown) return `**${keyCount?.keys ? counted.join() : plain(unknown)}**\n`;
   const rows = servers.filter(({ gains, loses }) => gains > 0 || loses > 0);
@@ -205,12 +210,14 @@ async function moveKeys(
   const out = new ByteWriter();
   const same = matchServers(before, after);
   const names = [listComparedNames(before, after), listComparedNames(after, before)];
+  const tally = new KeyTally();
   let keys = 0;
   let movedKeys = 0;
   await readKeys(path, encoding, {
     placements: [before, after],
     onKey: (line, key, count) => {
       keys += count;
+      if (!tally.hasRepeats) tally.add(toByteString(key), count);
       const [from, to] = [before.ownerOf(key), after.ownerOf(key)];
       if (isSameOwner(same, from, to)) return;
       movedKeys += count;
@@ -221,5 +228,5 @@ async function moveKeys(
     // With a limit, the exit code depends on every key, even after stdout is closed.
     afterChunk: () => (limit === undefined ? out.flush() : out.flush().catch(() => undefined)),
   });
-  return { keys, movedKeys };
+  return { keys, movedKeys, counted: tally.hasRepeats ? 'requests' : 'keys' };
 }

@@ -60,7 +60,11 @@ async function printShares(
     ...figures,
     ...advice.fields,
   };
-  await write(json ? `${JSON.stringify(report, null, 2)}\n` : formatTable(report) + advice.text);
+  await write(
+    json
+      ? `${JSON.stringify(report, null, 2)}\n`
+      : formatTable(report, advice.counted) + advice.text,
+  );
   return EXIT.ok;
 }
 
@@ -86,19 +90,16 @@ async function countKeys(
 
 type BalanceReport = ReturnType<typeof measureShares>['figures'];
 
-function formatTable({
-  servers,
-  keysWithoutServer,
-  shares,
-  keys,
-  planningQuantile,
-}: BalanceReport): string {
+function formatTable(
+  { servers, keysWithoutServer, shares, keys, planningQuantile }: BalanceReport,
+  counted: string,
+): string {
   const row = (name: string, ...cells: (string | number | undefined)[]): string =>
     `${[name, ...cells].filter((cell) => cell !== undefined).join('\t')}\n`;
   const measure = (name: string, field: keyof Balance): string =>
     row(name, shares[field].toFixed(4), keys?.[field].toFixed(4));
   return [
-    row('server', 'share', keys && 'keys', 'vs. fair share', 'verdict'),
+    row('server', 'share', keys && counted, 'vs. fair share', 'verdict'),
     ...servers.map(({ name, share, keys: count, ratio = 0, level }) =>
       row(
         name,

@@ -40,7 +40,8 @@ export function movementJson(
   servers: readonly ServerMovement[],
   keyCount?: { readonly keys: number; readonly movedKeys: number },
 ) {
+  const counts = keyCount && { keys: keyCount.keys, movedKeys: keyCount.movedKeys };
   return unknown
-    ? { moved: null, unknown, ...keyCount }
-    : { moved, error, causes, moduloMoved, needless, ...keyCount, servers };
+    ? { moved: null, unknown, ...counts }
+    : { moved, error, causes, moduloMoved, needless, ...counts, servers };
 }

@@ -49,6 +49,16 @@ const OTHER_INPUT: Change[] = [
   ['envoy-ring-hash', 'hash_policy', 'header a', 'cookie a'],
 ];
 
+it('says “requests” if keys repeat', async () => {
+  const repeated = join(folder, 'repeated');
+  writeFileSync(repeated, '/a\n/a\n/b\n');
+  const same: Change = ['twemproxy-ketama', 'hash', 'md5', 'md5'];
+  expect((await move(same, { keys: repeated })).text).toContain('moved requests\t0\tof 3\n');
+  expect((await move(same, { keys: repeated, markdown: true })).text).toContain(
+    'Of the 3 given requests, 0 move.',
+  );
+});
+
 describe('a change in what is hashed', () => {
   it.each([...OTHER_PART, ...OTHER_INPUT])('is unknown: %s %s %j to %j', async (...change) => {
     const { code, text } = await move(change);
