@@ -22,6 +22,7 @@ const mix = group(l10n.t('The requests that were tested, at a multiple of 1.'), 
 
 const point = group('', {
   multiple: real('', { min: MIN_MULTIPLE }),
+  meanMs: real('', { unit: MILLISECONDS, default: 0 }),
   medianMs: real('', { unit: MILLISECONDS }),
   p99Ms: real('', { unit: MILLISECONDS }),
 });

@@ -65,3 +65,16 @@ export function calibrate(test: LoadTestResult | undefined, load: ZooKeeperLoad)
     return { costs: scaled(speed), basis: test.isLowerBound ? 'atLeast' : 'measured' };
   return { costs: scaled(test.isLowerBound ? 1 : Math.min(1, speed)), basis: 'assumed' };
 }
+
+/**
+ * Returns the mean write time in seconds at a test's highest step that this load reaches, or 0 if
+ * there is none, or the test was of other requests.
+ */
+export function findTestedWriteTime(test: LoadTestResult | undefined, load: ZooKeeperLoad): number {
+  const mix = requestMixOf(load);
+  if (!test || !isSameMix(test.mix, mix)) return 0;
+  const reached = test.points
+    .filter(({ multiple }) => multiple * requestRateOf(test.mix) <= requestRateOf(mix))
+    .sort((a, b) => b.multiple - a.multiple);
+  return (reached[0]?.meanMs ?? 0) / 1000;
+}

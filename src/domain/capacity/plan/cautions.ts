@@ -2,9 +2,11 @@
 
 import * as l10n from '../../../base/l10n';
 import { bytes, percent, short } from '../../common/numbers';
+import { isProblems } from '../../common/problem';
 import { limitStartingClients } from '../ensemble/startingClients';
 import { DEFAULT_COSTS } from '../inputs/costs';
 import type { PlanInput } from '../inputs/inputFields';
+import { sizePool } from '../pool/sizing';
 import { ceilSignificant } from '../rounding';
 import type { Evaluation } from './evaluate';
 
@@ -36,6 +38,7 @@ export function listCautions(input: PlanInput, planned: Evaluation): Caution[] {
       ),
   ];
   const remarks = [
+    describeHotKey(planned),
     tolerated > 0 &&
       voters % 2 === 0 &&
       l10n.t(
@@ -82,6 +85,20 @@ function describeStartingClients({ ownLoad }: PlanInput, { sizing }: Evaluation)
         short(limit.clients, 6),
         bytes(limit.bytes, 2),
       );
+}
+
+/** A key that nearly fills its server leaves little room for others, so the pool grows without bound. */
+function describeHotKey({ pool }: Evaluation): string {
+  if (!pool || pool.load.hotShare === 0) return '';
+  const hottestKeyCopies = 4 * pool.load.hottestKeyCopies;
+  const split = sizePool({ ...pool.load, hottestKeyCopies });
+  if (isProblems(split) || 2 * split.servers > pool.size.servers) return '';
+  return l10n.t(
+    'The hottest key decides the pool’s size. If the application kept it on {0} servers, {1} would be enough instead of {2}.',
+    hottestKeyCopies,
+    split.servers,
+    pool.size.servers,
+  );
 }
 
 /** Says what a machine between the need and the recommendation wouldn't survive. */

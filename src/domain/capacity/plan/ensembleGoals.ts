@@ -16,8 +16,15 @@ interface Ensemble {
   readonly sizing: EnsembleSizing;
 }
 
-/** Checks the goals that the user set, the machine's sizes, and ZooKeeper's own limits. */
-export function checkEnsembleGoals(input: EnsembleInput, ensemble: Ensemble): Goal[] {
+/**
+ * Checks the goals that the user set, the machine's sizes, and ZooKeeper's own limits.
+ * @param writeTime the mean at the peak, in seconds
+ */
+export function checkEnsembleGoals(
+  input: EnsembleInput,
+  ensemble: Ensemble,
+  writeTime: number,
+): Goal[] {
   const { load, shape, sizing } = ensemble;
   const optional = [
     input.survives === 'failureDuringMaintenance' &&
@@ -29,7 +36,7 @@ export function checkEnsembleGoals(input: EnsembleInput, ensemble: Ensemble): Go
         advice: l10n.t('Fewer voters don’t survive a failure during maintenance.'),
       }),
     input.writeGoalMs > 0 &&
-      checkGoal('ensemble.writeLatency', shape.write.total, 's', {
+      checkGoal('ensemble.writeLatency', writeTime, 's', {
         label: l10n.t('Mean write time'),
         limit: input.writeGoalMs / 1000,
         input: 'ensemble.writeGoalMs',

@@ -16,7 +16,7 @@ import type { Demand } from '../workloads/demand';
 import { membershipLoad } from '../workloads/membershipLoad';
 import { metadataDemand } from '../workloads/metadata';
 import { queueDemand } from '../workloads/queue';
-import { calibrate } from './calibration';
+import { findTestedWriteTime, calibrate } from './calibration';
 import { checkEnsembleGoals } from './ensembleGoals';
 import { type EnsembleShape, shapeEnsemble } from './ensembleShape';
 import { type EnsembleSizing, sizeEnsemble } from './ensembleSizing';
@@ -84,7 +84,11 @@ export function evaluateEnsemble(
   if (isProblems(shape)) return shape;
   const sizing = sizeEnsemble(input.ensemble, load, shape);
   if (isProblems(sizing)) return sizing;
-  const goals = [...workload.goals, ...checkEnsembleGoals(input.ensemble, { load, shape, sizing })];
+  const writeTime = Math.max(shape.write.total, findTestedWriteTime(input.loadTest, load));
+  const goals = [
+    ...workload.goals,
+    ...checkEnsembleGoals(input.ensemble, { load, shape, sizing }, writeTime),
+  ];
   return { ...workload, load, shape, sizing, goals };
 }
 

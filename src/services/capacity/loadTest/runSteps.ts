@@ -129,19 +129,27 @@ export function toLoadTestResult(
     (step.reads.served + step.writes.served) / (mix.readsPerSecond + mix.writesPerSecond);
   const multiple = passed?.multiple ?? significant(Math.min(step.multiple, servedMultiple));
   if (multiple === 0) return undefined;
-  const isLowerBound = passed !== undefined && endedBy !== 'fellBehind' && endedBy !== 'missedGoal';
+  // Servers that only miss the write goal still keep up, so their throughput limit is unknown.
+  const isLowerBound = passed ? endedBy !== 'fellBehind' : step.verdict === 'missedGoal';
   return { mix, ...servers, multiple, isLowerBound, points: steps.flatMap(toPoint) };
 }
 
 /** Servers that fall behind get no point, because their latency grows as long as the step lasts. */
 function toPoint(step: MeasuredStep): LoadTestResult['points'] {
   const { multiple, verdict, seconds, generator } = step;
-  const { offered, p50Ms, p99Ms } = step.writes;
+  const { offered, meanMs, p50Ms, p99Ms } = step.writes;
   const isReliable =
     (verdict === 'keptUp' || verdict === 'missedGoal') &&
     offered * seconds >= MIN_POINT_WRITES &&
     !(generator.isSaturated && isDistortedByGenerator(step));
-  return isReliable && p50Ms !== null && p99Ms !== null
-    ? [{ multiple, medianMs: significant(p50Ms), p99Ms: significant(p99Ms) }]
+  return isReliable && meanMs !== null && p50Ms !== null && p99Ms !== null
+    ? [
+        {
+          multiple,
+          meanMs: significant(meanMs),
+          medianMs: significant(p50Ms),
+          p99Ms: significant(p99Ms),
+        },
+      ]
     : [];
 }

@@ -138,6 +138,39 @@ describe('the answer of a plan', () => {
     );
   });
 
+  it('blames a write goal that a load test missed on the latency, not on the throughput', () => {
+    const points = [
+      { multiple: 1, meanMs: 15, medianMs: 13, p99Ms: 34 },
+      { multiple: 3.6, meanMs: 26, medianMs: 21, p99Ms: 90 },
+      { multiple: 4, meanMs: 33, medianMs: 25, p99Ms: 130 },
+    ];
+    const tested = (writesPerSecond: number, writeGoalMs: number) =>
+      report({
+        ...testedPlan(3.6, { isLowerBound: true, points }),
+        ownLoad: { writesPerSecond },
+        ensemble: { writeGoalMs },
+      });
+    const latency = tested(100, 28).runsOut?.rows.find(({ label }) => label.includes('latency'));
+    expect(latency?.factor).toBeGreaterThan(3.6);
+    expect(latency?.factor).toBeLessThan(4.1);
+    expect(tested(500, 28).missed).toMatchObject([{ label: 'Mean write time' }]);
+    expect(tested(500, 500)).toMatchObject({ missed: [], answer: { needsLoadTest: true } });
+  });
+
+  it('says how large a pool’s servers are, and when one key multiplies their number', () => {
+    const cache = { getsPerSecond: 1.7e6, setsPerSecond: 1e5, items: 1e8, itemBytes: 300 };
+    const plan = (hottestKeyCopies: number) =>
+      report({ uses: { cache }, pool: { preset: 'twemproxy-ketama', hottestKeyCopies } });
+    const { answer, tiles } = plan(1);
+    expect(tiles[0]?.reason).toBe(
+      '1634 for utilization, and 1 for failures. Each has 16 GiB of memory and 100 GiB of disk',
+    );
+    expect(answer.cautions[0]?.message).toBe(
+      'The hottest key decides the pool’s size. If the application kept it on 4 servers, 87 would be enough instead of 1635.',
+    );
+    expect(JSON.stringify(plan(4).answer.cautions)).not.toContain('hottest key');
+  });
+
   it('applies a load test to more of the same requests, but not to others', () => {
     const tested = testedPlan(6, {
       points: [1, 2].map((multiple) => ({ multiple, medianMs: 3 * multiple, p99Ms: 11 })),

@@ -62,7 +62,7 @@ async function search(changes: Partial<typeof USUAL> = {}) {
 it.each([
   ['the servers’ capacity', {}, 10_000, 'fellBehind', false],
   ['the same after one pause', { pausedStep: 3 }, 10_000, 'fellBehind', false],
-  ['the write goal', { writeGoalMs: 4 }, 5000, 'missedGoal', false],
+  ['the write goal', { writeGoalMs: 4 }, 5000, 'missedGoal', true],
   ['the generator’s limit', { generator: 8000 }, 2000, 'generatorLimit', true],
   [
     'the bound on large requests in flight',
