@@ -4,6 +4,7 @@ import { commaList, sentences } from '../../src/domain/common/joinText';
 import { formatCount } from '../../src/domain/common/numbers';
 import { formatRatio, sharePercent } from '../../src/domain/rings/placement/loadLevel';
 import type { Strategy } from '../../src/domain/rings/placement/strategies';
+import { MIN_COMPARED_KEYS } from '../../src/domain/rings/placement/traffic';
 import type { RingComparison } from '../../src/protocol/ring';
 import { Button, Table, type TableColumn } from '../shared/components';
 import { useRing } from './context';
@@ -67,7 +68,10 @@ function Strategies({ comparison }: { readonly comparison: RingComparison }) {
         {sentences(
           keys > 0
             ? l10n.t('{0} keys each.', formatCount(keys))
-            : l10n.t('Shares of the hash space. Add keys to compare key counts.'),
+            : l10n.t(
+                'Shares of the hash space. Add at least {0} keys to compare key counts.',
+                formatCount(MIN_COMPARED_KEYS),
+              ),
           l10n.t('A server of median weight joins; {0} leaves.', leaver),
         )}
       </p>

@@ -23,7 +23,8 @@ export interface RingPageState {
   readonly keyList: RingKeyList | undefined;
   readonly summary: KeySummary | undefined;
   readonly keyRows: RowPage | undefined;
-  readonly fix: BalanceFix | undefined;
+  /** Null if no setting helps, and undefined until the search has ended. */
+  readonly fix: BalanceFix | null | undefined;
   readonly comparison: RingComparison | undefined;
   readonly selected: ServerShare | undefined;
   /** The server under the pointer or with the keyboard focus. */

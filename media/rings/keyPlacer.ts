@@ -87,7 +87,7 @@ export type ToPlacer =
   | { readonly type: 'rows'; readonly id: number; readonly query: RowQuery };
 
 export type FromPlacer =
-  | { readonly type: 'fix'; readonly fix: BalanceFix | undefined }
+  | { readonly type: 'fix'; readonly fix: BalanceFix | null | undefined }
   | { readonly type: 'summary'; readonly summary: KeySummary }
   | { readonly type: 'rows'; readonly id: number; readonly page: RowPage };
 

@@ -29,11 +29,14 @@ function isPreview({ weights = {}, options = {}, ...rest }: WhatIf, fix: WhatIf)
 
 /** The one setting that helps most. The worker searches only while this is shown. */
 export function SuggestedSetting() {
-  const { snapshot, summary, fix, requestFix, post } = useRing();
+  const { snapshot, parts, summary, fix, requestFix, post } = useRing();
   useEffect(requestFix, [summary]);
   // The figures don't hold for another what-if. During its own preview, the button keeps the focus.
   if (!fix || (snapshot.after && !isPreview(snapshot.choices.whatIf, fix.whatIf))) {
-    return <div role="status" />;
+    const isStuck = fix === null && !snapshot.after && parts.mostLoaded?.level === 'over';
+    return (
+      <div role="status">{isStuck && <p>{l10n.t('No single setting would clearly help.')}</p>}</div>
+    );
   }
   return (
     <div role="status">

@@ -20,7 +20,7 @@ thread.onmessage = ({ data }) => {
       // This withdraws a fix that was for other servers or keys.
       return thread.postMessage({ type: 'fix', fix: placer.knownFix });
     case 'fix':
-      return thread.postMessage({ type: 'fix', fix: placer.findFix() });
+      return thread.postMessage({ type: 'fix', fix: placer.findFix() ?? null });
     case 'rows':
       return thread.postMessage({ type: 'rows', id: data.id, page: placer.rows(data.query) });
   }

@@ -21,6 +21,7 @@ import {
 import type { Placement } from '../../domain/rings/placement/placement';
 import { evaluateStrategies, type Strategy } from '../../domain/rings/placement/strategies';
 import { suggestWeights } from '../../domain/rings/placement/suggestWeights';
+import { MIN_COMPARED_KEYS, sampleRequests } from '../../domain/rings/placement/traffic';
 import type { Assignment } from '../../domain/rings/placement/types';
 import { tryWhatIf, type WhatIf, withoutAppliedChanges } from '../../domain/rings/placement/whatIf';
 import { resolvePreset } from '../../domain/rings/presetChoice';
@@ -33,7 +34,7 @@ import type { ConnectionLookup } from '../shared/znodes/target';
 import { applyMessage, type RingAction } from './choices';
 import { computeRing, type RingResult } from './compute';
 import { type Feed, type FeedState, INITIAL_FEED_STATE } from './feed';
-import { KeyLoader, type KeyReader, type LoadedKeys } from './keySource';
+import { KeyLoader, type KeyReader, type LoadedKeys, toKeyAccess } from './keySource';
 import { computeKeyTrace } from './keyTrace';
 import { buildSnapshot } from './snapshot';
 
@@ -63,17 +64,13 @@ const COMPARISON_SEED = 1;
  * loop.
  */
 const MAX_SCORES = 4e6;
-/** With fewer keys, sampling noise dominates, so the hash space is compared instead. */
-const MIN_COMPARED_KEYS = 1_000;
 
 interface ComparisonInput {
   /** The baseline that other strategies are compared with. */
   readonly now: Placement;
-  readonly keys: readonly string[];
-  /** Zipf exponent. */
+  readonly loaded: LoadedKeys;
+  /** Zipf exponent. The keys' own request counts take precedence. */
   readonly popularity?: number | undefined;
-  /** Requests per key. They take precedence over `popularity`. */
-  readonly counts: Float64Array | undefined;
 }
 
 /**
@@ -305,12 +302,7 @@ export class RingController implements Disposable {
     const { result, keys, version } = this;
     if (!result) return;
     const { popularity } = this.current;
-    const input = {
-      now: result.after ?? result.now,
-      keys: keys.loaded.first,
-      popularity,
-      counts: keys.loaded.requests,
-    };
+    const input = { now: result.after ?? result.now, loaded: keys.loaded, popularity };
     const comparison = await compareStrategies(input, this.createStalenessCheck());
     if (comparison) this.context.post({ type: 'comparison', version, ...comparison });
   }
@@ -445,24 +437,37 @@ function computeMovedShare(
   return computeKeyMovement(earlier, later, bytes, zipf(keys.length, popularity)).moved;
 }
 
+/** Picks at most `max` keys with their weights, or none if the hash space is the better guide. */
+function pickComparedKeys(loaded: LoadedKeys, max: number, popularity = 0) {
+  const { first, requests } = loaded;
+  if (requests) {
+    const picked = sampleRequests(requests, Math.min(max, first.length));
+    const { keyAt } = toKeyAccess(loaded);
+    return { keys: [...picked.keys()].map(keyAt), weights: [...picked.values()] };
+  }
+  if (first.length < MIN_COMPARED_KEYS) return { keys: [], weights: undefined };
+  const keys = first.slice(0, max);
+  return { keys, weights: zipf(keys.length, popularity) };
+}
+
 /**
  * Compares all strategies on the same servers and keys, yielding to the event loop after each.
  * Returns undefined if the request becomes outdated.
  */
 async function compareStrategies(
-  { now, keys, popularity, counts }: ComparisonInput,
+  { now, loaded, popularity }: ComparisonInput,
   isOutdated: () => boolean,
 ): Promise<Omit<RingComparison, 'type' | 'version'> | undefined> {
   const { servers } = now;
   const rows: Strategy[] = [];
   const max = Math.max(MIN_COMPARED_KEYS, Math.floor(MAX_SCORES / servers.length));
-  const some = keys.length < MIN_COMPARED_KEYS ? [] : keys.slice(0, max);
+  const { keys: some, weights } = pickComparedKeys(loaded, max, popularity);
   const random = new Random(COMPARISON_SEED);
   const input = {
     servers,
     current: now,
     keys: some.map(encodeUtf8),
-    popularity: some.length === 0 ? undefined : (counts ?? zipf(some.length, popularity ?? 0)),
+    popularity: weights,
     random: () => random.next(),
   };
   for (const strategy of evaluateStrategies(input)) {

@@ -151,7 +151,7 @@ async function fromLines(text: string, label: string, hasCounts = true): Promise
       : l10n.t('Only the first {0} distinct keys are used.', formatCount(keys.length)),
     total: keys.length,
     keys: { lines: encodeUtf8(keys.join('\n')) },
-    ...(counts.some((count) => count > 1) && { requests: new Float64Array(counts) }),
+    ...(tally.hasRepeats && { requests: new Float64Array(counts) }),
     first: keys.slice(0, MAX_HOST_KEYS),
   };
 }
