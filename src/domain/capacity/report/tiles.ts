@@ -2,7 +2,6 @@
 
 import * as l10n from '../../../base/l10n';
 import { bytes, short } from '../../common/numbers';
-import { BYTES, formatQuantity } from '../../common/quantity';
 import type { PlanInput } from '../inputs/inputFields';
 import { NETWORKS } from '../plan/ensembleShape';
 import type { Size } from '../plan/machine';
@@ -75,12 +74,10 @@ function describePool({ input }: PlanFacts, { size, type }: PoolChoice): ReportT
   const { servers, survivors, binding } = size;
   const { instanceTypes } = input.pool;
   const reason = l10n.t(
-    '{0} for {1}, and {2} for failures. Each has {3} of memory and {4} of disk',
+    '{0} for {1}, and {2} for failures',
     survivors,
     binding.name,
     servers - survivors,
-    formatQuantity(type.memoryBytes, BYTES),
-    formatQuantity(type.diskBytes, BYTES),
   );
   return {
     id: 'pool',

@@ -157,15 +157,11 @@ describe('the answer of a plan', () => {
     expect(tested(500, 500)).toMatchObject({ missed: [], answer: { needsLoadTest: true } });
   });
 
-  it('says how large a pool’s servers are, and when one key multiplies their number', () => {
+  it('says when one key multiplies the servers of a pool', () => {
     const cache = { getsPerSecond: 1.7e6, setsPerSecond: 1e5, items: 1e8, itemBytes: 300 };
     const plan = (hottestKeyCopies: number) =>
       report({ uses: { cache }, pool: { preset: 'twemproxy-ketama', hottestKeyCopies } });
-    const { answer, tiles } = plan(1);
-    expect(tiles[0]?.reason).toBe(
-      '1634 for utilization, and 1 for failures. Each has 16 GiB of memory and 100 GiB of disk',
-    );
-    expect(answer.cautions[0]?.message).toBe(
+    expect(plan(1).answer.cautions[0]?.message).toBe(
       'The hottest key decides the pool’s size. If the application kept it on 4 servers, 87 would be enough instead of 1635.',
     );
     expect(JSON.stringify(plan(4).answer.cautions)).not.toContain('hottest key');
