@@ -35,7 +35,11 @@ export const chinese = (scene: () => Scene) =>
     });
 
     longIt('shows the Sizes page in Chinese', async () => {
-      await workbench.contextMenu(await workbench.rowByPath('沙盒', 'config'), '状态、大小和配额', '显示大小');
+      await workbench.contextMenu(
+        await workbench.rowByPath('沙盒', 'config'),
+        '状态、大小和配额',
+        '显示大小',
+      );
       await workbench.webview().getByRole('button', { name: '重新测量' }).waitFor();
       await checkLayout(workbench, 'sizes-zh');
       await workbench.closeEditors();
@@ -64,7 +68,7 @@ export const chinese = (scene: () => Scene) =>
       await copyFile(`test/sample/plans/${name}`, join(workbench.workspace, name));
       await workbench.openFile(name);
       const page = workbench.webview();
-      await page.getByText(/刚好能承载当前负载/).waitFor();
+      await page.getByText(/几乎没有余量/).waitFor();
       await page.getByRole('term').filter({ hasText: '服务器池' }).waitFor();
       await checkLayout(workbench, 'plan-zh');
       await workbench.closeEditors();

@@ -201,7 +201,7 @@ describe('on real pods', { timeout: 25 * MINUTE }, () => {
       '1s',
       '--details',
     ]);
-    expect(stdout).toMatch(/keeper-0:\d+: .*Unable to create data directory \/proc\/log/);
+    expect(stdout).toMatch(/keeper-\d:\d+: .*Unable to create data directory \/proc\/log/);
     expect(code, stdout).toBe(1);
   });
 

@@ -320,7 +320,7 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
       expect(lines).toEqual([
         `/names/${HOSTILE}`,
         '0 B, version 0',
-        expect.stringMatching(/^Changed /),
+        expect.stringMatching(/^Value changed /),
         expect.stringMatching(/^Ephemeral, session 0x[0-9a-f]+$/),
       ]);
       expect(await tooltip.locator('img, a, strong, .codicon').count()).toBe(0);

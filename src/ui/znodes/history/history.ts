@@ -131,8 +131,10 @@ export class History extends DisposableOwner {
 
   /** Shows the history of a subtree, including the log of the connection's data folder, if any. */
   async show(selected: ZnodeContext): Promise<void> {
+    const hadRows = this.scope !== undefined;
     await this.load(selected, '');
     await this.view.focus();
+    if (hadRows) await this.view.scrollToTop();
   }
 
   /** Rereads all sources. A running server may have logged more changes. */

@@ -67,6 +67,14 @@ export class HistoryView<S>
     await showWorkbenchView(Views.history, l10n.t('History'));
   }
 
+  /** Scrolls to the newest rows. VS Code keeps the scroll position when all rows are replaced. */
+  async scrollToTop(): Promise<void> {
+    const [first] = this.content?.rows ?? [];
+    // A reveal would open a hidden view, and it fails if a refresh has just replaced the row.
+    if (first && this.isVisible)
+      await this.view.reveal(first, { select: false }).then(undefined, () => undefined);
+  }
+
   /** Shows the view's progress bar while a task runs. */
   async showProgress<T>(task: Promise<T>): Promise<T> {
     return vscode.window.withProgress({ location: { viewId: Views.history } }, () => task);
@@ -89,6 +97,11 @@ export class HistoryView<S>
     this.changed.markLoaded(row);
     if (!row) return [...(this.content?.rows ?? [])];
     return row.kind === 'action' ? [] : [...childrenOf(row)];
+  }
+
+  /** Only top-level rows are revealed. */
+  getParent(): undefined {
+    return undefined;
   }
 
   getTreeItem(row: HistoryViewRow<S>): vscode.TreeItem {
