@@ -199,6 +199,18 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
         },
         notice: READY,
       },
+      {
+        name: 'pasted-path',
+        start: async (name) => {
+          await workbench.page.keyboard.press('Shift+Alt+Z');
+          await workbench.quickInput.title('Go to Znode');
+          // Enter has to wait for the suggestions, and the prompt stays open meanwhile.
+          hold();
+          await workbench.quickInput.fill(`/_keys/${name}/cfg`);
+          await workbench.quickInput.accept();
+        },
+        notice: READY,
+      },
       { name: 'stat', start: runHeld('Show Stat'), notice: READY },
       {
         name: 'import',

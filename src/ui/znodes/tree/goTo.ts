@@ -1,7 +1,8 @@
 import * as vscode from 'vscode';
 import * as l10n from '../../../base/l10n';
+import { noteUserInput, startRequest } from '../../shared/host/attention';
 import { Commands } from '../../shared/host/contributions';
-import { askInTurn } from '../../shared/host/focus';
+import { askInTurn, mayPrompt } from '../../shared/host/focus';
 import type { Services } from '../../shared/services';
 import { plainText } from '../../shared/text/plainText';
 import { openLink } from '../../shared/znodes/openLink';
@@ -20,6 +21,12 @@ import { searchBudget, ZnodeFinder } from './znodeFinder';
 
 type Item = vscode.QuickPickItem & Pick<Suggestion, 'action'>;
 
+interface Answer {
+  readonly action: GoToAction;
+  /** Whether the user turned to something else while Enter waited for the server. */
+  readonly hasLeft: boolean;
+}
+
 /**
  * Shows *Go to Znode* and connects to the chosen znode's ensemble if needed.
  * @returns undefined if there is nothing left to open: the prompt was canceled, it failed and said
@@ -29,7 +36,10 @@ export async function askForZnode(services: Services): Promise<ZnodeLocation | u
   const { executeCommand } = vscode.commands;
   const connect = (connectionId: string) =>
     executeCommand(Commands.connectionConnect, { connectionId });
-  const action = await askInTurn(l10n.t('Go to Znode'), () => prompt(services));
+  const { action, hasLeft } =
+    (await askInTurn(l10n.t('Go to Znode'), () => prompt(services))) ?? {};
+  // The end of a prompt counts as the user's attention, but this one may end long after Enter.
+  if (hasLeft) noteUserInput();
   if (action?.kind === 'link') await openLink(action.query, services);
   if (!action || !('znode' in action)) return undefined;
   const { kind, znode } = action;
@@ -63,7 +73,7 @@ function createScope(services: Services, signal: AbortSignal, connectionId?: str
   };
 }
 
-function prompt(services: Services): Promise<GoToAction | undefined> {
+function prompt(services: Services): Promise<Answer | undefined> {
   const closed = new AbortController();
   let scope = createScope(services, closed.signal);
   const pick = vscode.window.createQuickPick<Item>();
@@ -97,6 +107,7 @@ function prompt(services: Services): Promise<GoToAction | undefined> {
   return new Promise((resolve) => {
     let updating = update();
     const accept = async (): Promise<void> => {
+      const sinceEnter = startRequest();
       // If Enter immediately follows a paste, the rows may still belong to the previous text.
       if (suggestSaved(pick.value, scope).length === 0) await updating;
       const active = pick.activeItems.find((item) => pick.items.includes(item));
@@ -107,7 +118,7 @@ function prompt(services: Services): Promise<GoToAction | undefined> {
       } else if (action.kind === 'complete' && (await hasChildren(scope, action.znode))) {
         pick.value = `${action.znode.path}/`;
       } else {
-        resolve(action);
+        resolve({ action, hasLeft: !sinceEnter(mayPrompt) });
         return pick.hide();
       }
       updating = update();
