@@ -1,7 +1,11 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { runOwnMove } from '../../shared/host/attention';
 import { findDocument } from '../../shared/host/editors';
 import { mayTakeFocus } from '../../shared/host/focus';
+
+const MAX_RETRIES = 10;
+const RETRY_MS = 100;
 
 /**
  * Reads a document from the server again. VS Code reverts only the active editor, so if the user has
@@ -15,9 +19,15 @@ export async function revertDocument(
   const document = findDocument(uri);
   const version = document?.version;
   const isActive = () => window.activeTextEditor?.document.uri.toString() === uri.toString();
+  const isUnreverted = () => isActive() && document?.isDirty && document.version === version;
   const revert = async (): Promise<void> => {
     if (document?.isDirty && document.version !== version) return;
     await commands.executeCommand('workbench.action.files.revert');
+    // VS Code ignores a revert while a refused save is still ending, and doesn't report that end.
+    for (let retry = 0; retry < MAX_RETRIES && isUnreverted(); retry++) {
+      await sleep(RETRY_MS);
+      if (isUnreverted()) await commands.executeCommand('workbench.action.files.revert');
+    }
   };
   if (!isActive() && mayActivate) await runOwnMove(() => window.showTextDocument(uri));
   if (isActive()) return revert();
