@@ -17,11 +17,10 @@ globalThis.acquireVsCodeApi = () => ({
   getState: () => state,
   setState: (next) => { state = next; },
 });
-const arrays = { Uint32Array, Uint16Array, Uint8Array };
 globalThis.decode = (text) => JSON.parse(text, (_, value) => {
   if (typeof value?.$array !== 'string') return value;
   const bytes = Uint8Array.from(atob(value.base64), (character) => character.charCodeAt(0));
-  return new arrays[value.$array](bytes.buffer);
+  return new globalThis[value.$array](bytes.buffer);
 });
 globalThis.receive = (message) => window.dispatchEvent(new MessageEvent('message', { data: message }));
 `;
