@@ -393,6 +393,25 @@ describe('saving znodes', () => {
     }
   });
 
+  it('does not mistake another extension’s save action for typing', async () => {
+    await zookeeper.kazoo.create('/trimmed');
+    await zookeeper.kazoo.create('/trimmed/config', 'a');
+    const document = await open('/trimmed/config');
+    await type(document, 'b  ');
+    // Extensions such as EditorConfig trim the text like this, after our own handler has run.
+    const trimmer = vscode.workspace.onWillSaveTextDocument((event) =>
+      event.waitUntil(Promise.resolve([vscode.TextEdit.delete(new vscode.Range(0, 1, 0, 3))])),
+    );
+    try {
+      const [asked = ''] = await answerDialogs(['Save with Changes'], () => document.save());
+      assert.match(asked, /^VS Code changed the text/);
+      assert.equal(await serverText('/trimmed/config'), 'b');
+    } finally {
+      trimmer.dispose();
+      await vscode.commands.executeCommand('zookeeperWorkbench.save.resetChoices');
+    }
+  });
+
   it('does not add carriage returns to a value, regardless of files.eol', async () => {
     await setting('files.eol', '\r\n');
     try {

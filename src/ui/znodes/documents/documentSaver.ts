@@ -29,8 +29,8 @@ interface AnnouncedSave {
   readonly reason: vscode.TextDocumentSaveReason;
   /** The text before the on-save actions ran. */
   readonly text: string;
-  /** Starts here because VS Code waits for the znode's stat before it calls `writeFile`. */
-  readonly inRequest: Save['inRequest'];
+  /** Undefined until the on-save actions have run. */
+  inRequest?: Save['inRequest'];
 }
 
 interface Save {
@@ -98,6 +98,16 @@ export class DocumentSaver extends DisposableOwner {
   isSaving(uri: vscode.Uri): boolean {
     const key = uri.toString();
     return this.announced.has(key) || this.written.has(key);
+  }
+
+  /**
+   * Starts the request of a pending save when VS Code asks for the znode's stat, which precedes
+   * `writeFile`. Any earlier, on-save edits would look like typing; any later, real typing during
+   * the wait for the server would be missed.
+   */
+  onStat(uri: vscode.Uri): void {
+    const announced = this.announced.get(uri.toString());
+    if (announced) announced.inRequest ??= startRequest();
   }
 
   /** Takes the pending save for a document when VS Code calls `writeFile`. */
@@ -182,7 +192,7 @@ export class DocumentSaver extends DisposableOwner {
     if (!isZnodeDocument(document)) return;
     const key = document.uri.toString();
     const text = this.recent.get(key)?.asTyped(readSaveActions(document)) ?? document.getText();
-    const save = { reason, text, inRequest: startRequest() };
+    const save = { reason, text };
     this.announced.set(key, save);
     event.waitUntil(
       within(WILL_SAVE_TIMEOUT_MS, hasDefaultedCrlf(document)).then((isWanted) => {

@@ -163,6 +163,7 @@ export class ZnodeFileSystem extends DisposableOwner implements vscode.FileSyste
   }
 
   stat(uri: vscode.Uri): Promise<vscode.FileStat> {
+    this.saver.onStat(uri);
     return this.placeholders.stat(uri, () => this.readStat(uri));
   }
 
