@@ -66,8 +66,9 @@ export function planRebalance(input: RebalanceInput): RebalancePlan {
   const by = rates ? 'requests' : 'connections';
   const protectionOf = ({ id }: ClientSession) =>
     findSessionProtection(sessionStates.get(id), included);
-  const rank = ({ id }: ClientSession): number =>
-    (moved?.has(id) ? -1 : (sessionStates.get(id)?.cost ?? 0)) + scatter(id);
+  const isMoved = ({ id }: ClientSession): boolean => moved?.has(id) ?? false;
+  const rank = (client: ClientSession): number =>
+    (isMoved(client) ? -1 : (sessionStates.get(client.id)?.cost ?? 0)) + scatter(client.id);
   const sources = survey.servers.map(({ clients }) => ({
     load: rates ? sumOf(clients, ({ id }) => rates.get(id) ?? 0) : clients.length,
     movable: clients
@@ -99,7 +100,8 @@ export function planRebalance(input: RebalanceInput): RebalancePlan {
   return {
     by,
     servers,
-    moves,
+    // Moved sessions go first, so that small batches follow a client until it finds room.
+    moves: moves.toSorted((a, b) => Number(isMoved(b)) - Number(isMoved(a))),
     tolerance,
     isEven: isEven(before),
     willBeEven: isEven(after),

@@ -92,6 +92,18 @@ describe('rebalance', () => {
     expect(ensemble.batches.filter(({ length }) => length > 1)).toEqual([]);
   });
 
+  it('follows one client to the empty server, even if that server is last in every list', async () => {
+    // A restart leaves each of the server's former clients just past it in its list.
+    const ensemble = new SimulatedEnsemble([80, 80, 78, 62, 0]);
+    for (const { id, server } of ensemble.clients) {
+      const first = Number(server.slice(1));
+      const others = [4, 3, 2, 1].filter((other) => other !== first);
+      ensemble.serverLists.set(id, [first, ...others, 5]);
+    }
+    expect((await run(ensemble)).ending).toBe('even');
+    expect(new Set(ensemble.batches.slice(0, 4).flat()).size).toBe(1);
+  });
+
   it('moves one client at a time until each empty server has one', async () => {
     for (let seed = 1; seed <= effort(10, 100); seed++) {
       const ensemble = new SimulatedEnsemble([0, 90, 0, 120, 90], seed);
