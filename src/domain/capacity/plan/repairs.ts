@@ -21,6 +21,8 @@ const counts = (now: number, max: number): number[] =>
 
 /** Applications raise `jute.maxbuffer` this far. Beyond it, the commit log outgrows any heap. */
 const BUFFER_SIZES = [2, 4, 8, 16].map((size) => size * MIB);
+/** A larger machine is no longer a nearby plan, so beyond these the search lowers a goal or stops. */
+const CORE_COUNTS = [1, 2, 4, 8, 16, 32, 64];
 const UTILIZATIONS = [0.3, 0.4, 0.5, 0.6, 0.7, 0.75, 0.8, 0.85, 0.9];
 
 /**
@@ -40,7 +42,7 @@ export function listCandidates({ ensemble, pool, uses }: PlanInput) {
       DISKS.findIndex(({ id }) => id === ensemble.logDevice) + 1,
     ),
     // A size that the plan leaves open is never too small.
-    'ensemble.cores': above(ensemble.cores || Infinity, [1, 2, 4, 8, 16, 32, 64]),
+    'ensemble.cores': above(ensemble.cores || Infinity, CORE_COUNTS),
     'ensemble.memoryBytes': above(ensemble.memoryBytes || Infinity, MEMORY_SIZES),
     // A stated heap can be too small for the load, or too large for the memory.
     'ensemble.heapBytes': ensemble.heapBytes > 0 ? [0] : [],

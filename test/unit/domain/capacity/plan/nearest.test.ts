@@ -107,6 +107,14 @@ describe('the nearest plan', () => {
   test.each<[string, object, RegExp]>([
     ['writes', testedPlan(0.5), /For writes, use faster disks/],
     ['data', { ownLoad: { znodes: 1e9 } }, /Store less data/],
+    [
+      'watch events, which would take hundreds of cores',
+      {
+        ownLoad: { sessions: 100, writesPerSecond: 4e4, znodes: 1e4, watches: 1e7 },
+        ensemble: { cores: 4 },
+      },
+      /more cores/,
+    ],
     ['children', { ownLoad: { maxChildren: 2e6 } }, /Spread them over several parents/],
   ])('does not exist for too many %s, which is explained', (_, document, advice) => {
     expect(describeNearest(inputOf(document))).toMatchObject({
@@ -130,7 +138,9 @@ const withBestServers = (document: { readonly ensemble: object }): object => ({
   ensemble: {
     ...document.ensemble,
     ...{ voters: 0, observers: 0, logDevice: 'nvme', dedicatedLogDevice: true },
-    ...{ cores: 0, memoryBytes: 0, heapBytes: 0, diskBytes: 0, networkBytesPerSecond: 125e8 },
+    // An open core count has no limit, but a stated one is only raised to a common machine's.
+    cores: 'cores' in document.ensemble ? 64 : 0,
+    ...{ memoryBytes: 0, heapBytes: 0, diskBytes: 0, networkBytesPerSecond: 125e8 },
     ...{ diskBytesPerSecond: 5e9, maxBufferBytes: 2 ** 24 },
     ...{
       maxClientCnxns: 0,
