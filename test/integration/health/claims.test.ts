@@ -143,27 +143,47 @@ describe('the claims, with only srvr allowed', () => {
     );
 });
 
+/** Removes one of three servers while all are stopped. Returns the others, the leader first. */
+async function shrinkOffline(allowed: string): Promise<[string, ...string[]]> {
+  const resized = await startEnsemble(3, { extraConfig: { '4lw.commands.whitelist': allowed } });
+  onTestFinished(() => resized.stop());
+  const kept = resized.servers.slice(0, 2);
+  const ports = await freePorts(4);
+  const members = kept.map(
+    ({ id, connectString }) =>
+      `server.${id}=127.0.0.1:${ports[2 * id - 2]}:${ports[2 * id - 1]};${connectString}`,
+  );
+  await Promise.all(resized.servers.map((server) => server.kill()));
+  for (const server of kept) await rewriteConfig(server, members);
+  await Promise.all(kept.map((server) => server.start('serving')));
+  const leader = await resized.leader();
+  const znode = await zkwInProcess(['get', leader.connectString, '/zookeeper/config']);
+  expect(znode.stdout).toContain('server.3=');
+  const followers = kept.filter((server) => server !== leader);
+  return [leader.connectString, ...followers.map(({ connectString }) => connectString)];
+}
+
 longIt(
   'ignores the old list that the leader has in its znode after an offline resize',
   async () => {
-    const resized = await startEnsemble(3);
-    onTestFinished(() => resized.stop());
-    const kept = resized.servers.slice(0, 2);
-    const ports = await freePorts(4);
-    const members = kept.map(
-      ({ id, connectString }) =>
-        `server.${id}=127.0.0.1:${ports[2 * id - 2]}:${ports[2 * id - 1]};${connectString}`,
-    );
-    await Promise.all(resized.servers.map((server) => server.kill()));
-    for (const server of kept) await rewriteConfig(server, members);
-    await Promise.all(kept.map((server) => server.start('serving')));
-    const { connectString: leader } = await resized.leader();
-    const znode = await zkwInProcess(['get', leader, '/zookeeper/config']);
-    expect(znode.stdout).toContain('server.3=');
+    const [leader, ...followers] = await shrinkOffline('*');
     const twoVoters = { code: 1, alarms: ['One failure can stop the ensemble'], open: [] };
-    expect(await check(...kept.map(({ connectString }) => connectString))).toEqual(twoVoters);
+    expect(await check(leader, ...followers)).toEqual(twoVoters);
     expect(await check(leader)).toEqual(twoVoters);
+    // An address that the lists don't name gets several sessions.
+    expect(await check(await proxy(leader), ...followers)).toEqual(twoVoters);
     const preview = await zkwInProcess(['restart', leader, '--json']);
     expect(JSON.parse(preview.stdout)).toMatchObject({ verdict: 'consent' });
   },
 );
+
+longIt('leaves the members unknown after an offline resize if conf is not allowed', async () => {
+  const servers = await shrinkOffline('srvr');
+  expect(await check(...servers)).toEqual({
+    code: 3,
+    alarms: [],
+    open: ['one-ensemble unknown', 'all-present unknown'],
+  });
+  const { stdout } = await zkwInProcess(['restart', servers.join()]);
+  expect(stdout).toMatch(/not safe[^]*add conf/);
+});

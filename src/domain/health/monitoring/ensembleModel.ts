@@ -3,11 +3,12 @@ import { type Disagreement, epochOfServer, findDisagreements, isSameServer } fro
 import {
   selfReportOf,
   type EnsembleSample,
+  isSilent,
   type MemberSample,
   roleOf,
   sampleOf,
 } from './ensembleSample';
-import { creatorOf, type MemberList } from './selfReport';
+import { creatorOf, keyOfList, type MemberList } from './selfReport';
 import { type GroupQuorum, groupQuorum } from './voteGroups';
 
 /** An ensemble's members, roles and quorum in one sample. All quorum checks use this model. */
@@ -18,6 +19,8 @@ export interface EnsembleModel {
   readonly leader: MemberSample | undefined;
   /** The leader's member list, or else that of our session's server. */
   readonly list: MemberList | undefined;
+  /** Set if `list` is the followers' instead, because the leader may only show an old one. */
+  readonly isLeaderListDoubted: boolean;
   readonly disagreements: readonly Disagreement[];
   /** Servers that are down, or running outside the quorum. */
   readonly absent: readonly MemberSample[];
@@ -112,7 +115,7 @@ export function narrowModel(model: EnsembleModel, addresses: readonly string[]):
 }
 
 function buildModel(sample: EnsembleSample): EnsembleModel {
-  const { servers, list } = identifyServers(sample);
+  const { servers, list, isLeaderListDoubted } = identifyServers(sample);
   const disagreements = findDisagreements(servers);
   const withRole = (...roles: readonly string[]): MemberSample[] =>
     servers.filter((server) => roles.includes(roleOf(server)));
@@ -148,6 +151,7 @@ function buildModel(sample: EnsembleSample): EnsembleModel {
     servers,
     leader,
     list,
+    isLeaderListDoubted,
     disagreements,
     absent,
     hidden,
@@ -191,20 +195,48 @@ function buildModel(sample: EnsembleSample): EnsembleModel {
 }
 
 /** Merges the addresses of one server, and applies each server's own ID and the leader's list. */
-function identifyServers(sample: EnsembleSample): Pick<EnsembleModel, 'servers' | 'list'> {
+function identifyServers(
+  sample: EnsembleSample,
+): Pick<EnsembleModel, 'servers' | 'list' | 'isLeaderListDoubted'> {
   const distinct = sample.members.filter(
     (member, index) => !sample.members.slice(0, index).some((other) => isSameServer(other, member)),
   );
   const [leader, rival] = distinct.filter((member) => roleOf(member) === 'leader');
-  const lists = [rival ? undefined : selfReportOf(leader)?.list, sample.list];
+  const followed = rival ? undefined : findLikelierList(leader, distinct);
+  const lists = [followed, rival ? undefined : selfReportOf(leader)?.list, sample.list];
   const list = lists.find((candidate) => candidate && candidate.members.length > 0);
-  const servers = distinct.map((member): MemberSample => {
-    if (member.isShared === true) return { ...member, id: undefined, isVoter: undefined };
-    const id = ownIdOf(member) ?? member.id;
-    if (!list || id === undefined) return { ...member, id };
-    return { ...member, id, isVoter: list.members.some((one) => one.id === id && one.isVoter) };
-  });
-  return { servers, list };
+  const isFormer = (one: MemberSample): boolean =>
+    one.isDiscovered === true &&
+    isSilent(one) &&
+    followed?.members.every(({ id }) => id !== one.id) === true;
+  const servers = distinct
+    .filter((one) => !isFormer(one))
+    .map((member): MemberSample => {
+      if (member.isShared === true) return { ...member, id: undefined, isVoter: undefined };
+      const id = ownIdOf(member) ?? member.id;
+      if (!list || id === undefined) return { ...member, id };
+      return { ...member, id, isVoter: list.members.some((one) => one.id === id && one.isVoter) };
+    });
+  return { servers, list, isLeaderListDoubted: followed !== undefined };
+}
+
+/** Returns the list that all other servers agree on, if the leader may well run with it too. */
+function findLikelierList(
+  leader: MemberSample | undefined,
+  servers: readonly MemberSample[],
+): MemberList | undefined {
+  const { list: shown, mayBeOutdated } = selfReportOf(leader) ?? {};
+  const [list, ...others] = servers
+    .filter((one) => ['follower', 'observer'].includes(roleOf(one)) && one.isShared !== true)
+    .flatMap((one) => selfReportOf(one)?.list ?? []);
+  if (!mayBeOutdated || !shown || !list) return undefined;
+  const key = keyOfList(list);
+  if (key === keyOfList(shown) || others.some((other) => keyOfList(other) !== key))
+    return undefined;
+  // `mntr` counts by the list that the leader runs with.
+  const listed = list.members.filter(({ isVoter }) => isVoter).length;
+  const { voters = listed, nonVotingFollowers = 0 } = sampleOf(leader)?.gauges ?? {};
+  return voters === listed && nonVotingFollowers === 0 ? list : undefined;
 }
 
 /** A session ID holds only the low byte of the server's ID, so its own list supplies the rest. */

@@ -22,6 +22,8 @@ export interface OpenedSelfReport extends Visit {
   readonly sessionId: bigint;
   /** Undefined before ZooKeeper 3.5, or if an ACL hides it. */
   readonly list: MemberList | undefined;
+  /** Set if this is a leader that doesn't allow `conf`, so `list` may be from its snapshot. */
+  readonly mayBeOutdated?: boolean;
   /** Whether the session proved a commit, which takes a quorum. */
   readonly hasCommitted: boolean;
   /** The fastest commit, without our own round trip. Undefined if none was timed. */

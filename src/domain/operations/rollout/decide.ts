@@ -27,7 +27,7 @@ import {
   rolloutIdOf,
   serverWithId,
 } from './liveState';
-import { describeDegraded } from './rolloutText';
+import { describeDegraded, describeOldList } from './rolloutText';
 
 /** The planner's answer, once Health's claims allow it. Reasons are localized sentences. */
 export type RolloutDecision =
@@ -98,6 +98,7 @@ export function decideStep(input: DecisionInput): RolloutDecision {
   if (model.disagreements.some(({ kind }) => kind !== 'lists' || startable)) {
     const { status, evidence } = judgeClaims(input)['one-ensemble'].claim;
     const details = status === 'violated' ? [evidence] : [];
+    if (model.disagreements[0]?.kind === 'lists') details.push(describeOldList());
     return {
       kind: 'unsafe',
       reasons: [l10n.t('The servers disagree about the ensemble.'), ...details],

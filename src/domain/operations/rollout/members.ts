@@ -1,6 +1,6 @@
 import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
-import { commaList } from '../../common/joinText';
+import { commaList, sentences } from '../../common/joinText';
 import {
   addressesOf,
   bareHost,
@@ -13,6 +13,7 @@ import {
 } from '../../common/serverLine';
 import type { RolloutMembership } from '../../rollout/state';
 import { displayName } from '../../znodes/displayName';
+import { describeOldList } from './rolloutText';
 
 /** Server lines by ID. */
 export type ServerLines = ReadonlyMap<number, ServerLine>;
@@ -207,9 +208,10 @@ export function findUnexplained(
     }),
   );
   if (disputed.length === 0) return undefined;
-  return l10n.t(
-    'The member lists differ about server {0}. Finish that change first. If the servers’ files agree, add conf to 4lw.commands.whitelist: without it, a leader can report an old list.',
-    commaList([...new Set(disputed)]),
+  const ids = commaList([...new Set(disputed)]);
+  return sentences(
+    l10n.t('The member lists differ about server {0}. Finish that change first.', ids),
+    describeOldList(),
   );
 }
 

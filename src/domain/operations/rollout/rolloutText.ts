@@ -201,3 +201,9 @@ export const offerGone = (missing: readonly number[]): string[] =>
         ),
       ]
     : [];
+
+/** Says what to do if the member lists only seem to differ. */
+export const describeOldList = (): string =>
+  l10n.t(
+    'If the servers’ files agree, add conf to 4lw.commands.whitelist: without it, a leader can report an old list.',
+  );

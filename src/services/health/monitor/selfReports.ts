@@ -136,9 +136,9 @@ export class SelfReports {
 
   private async visit(target: SelfReportTarget, signal: AbortSignal): Promise<void> {
     const { address } = target;
-    const [first, ...more] = await probeServer(target, this.now, signal);
-    const sessions = [await this.correctList(address, first), ...more] as const;
-    const { selfReport, isShared } = judgeProbe(address, sessions, this.selfReports);
+    const sessions = await probeServer(target, this.now, signal);
+    const { selfReport: chosen, isShared } = judgeProbe(address, sessions, this.selfReports);
+    const selfReport = await this.correctList(address, chosen);
     if (isShared) this.shared.add(address);
     else if (isShared === false) this.shared.delete(address);
     const failures =
@@ -165,14 +165,11 @@ export class SelfReports {
     const member = memberAt(this.previous, address);
     if (!server || !member || roleOf(member) !== 'leader') return selfReport;
     const conf = await readConf(server, admin, readOptions).catch(() => undefined);
+    const values = conf?.kind === 'known' ? conf.value : new Map<string, string>();
+    const list = parseDynamicConfig([...values].map((entry) => entry.join('=')).join('\n'));
     // Behind a load balancer, another server may have answered.
-    if (
-      conf?.kind !== 'known' ||
-      Number(conf.value.get('serverId')) % 256 !== creatorOf(selfReport)
-    )
-      return selfReport;
-    const list = parseDynamicConfig([...conf.value].map((entry) => entry.join('=')).join('\n'));
-    const isSame = list.members.length === 0 || keyOfList(list) === outdatedKey;
-    return isSame ? selfReport : { ...selfReport, list, outdatedKey };
+    if (list.members.length === 0 || Number(values.get('serverId')) % 256 !== creatorOf(selfReport))
+      return { ...selfReport, mayBeOutdated: true };
+    return keyOfList(list) === outdatedKey ? selfReport : { ...selfReport, list, outdatedKey };
   }
 }

@@ -208,8 +208,10 @@ export class RolloutObserver {
     const { id, address } = member;
     if (roleOf(member) === 'follower') this.expected.delete(id);
     const [selfReport, list] = [this.selfReports.get(address), this.expected.get(id)];
+    if (selfReport?.kind !== 'opened') return selfReport;
     const isOutdated = list && roleOf(member) === 'leader' && !this.withConf.has(address);
-    return isOutdated && selfReport?.kind === 'opened' ? { ...selfReport, list } : selfReport;
+    // Midway through a resize, the leader really does run with the old list, so it is never doubted.
+    return { ...selfReport, ...(isOutdated && { list }), mayBeOutdated: false };
   }
 
   private learn({ members }: DynamicConfig): void {

@@ -140,6 +140,9 @@ function score(plan: Plan, truth: Truth, checked: Checked): string {
   const isDetected = code !== 0 && (having('confirmed').length < 5 || truth.pace === 'slow');
   if (isDetected) {
     if (first) return isBlamed ? 'right' : `wrong: the oracle doesn't share ${first.rule}`;
+    // Without conf, a leader's wrong list can't be told from its snapshot's.
+    if (claims.some(({ evidence }) => String(evidence).includes('from its snapshot')))
+      return 'right';
     return plan.access === 'all' ? 'wrong: no finding with every address' : 'right';
   }
   // A standalone server names no others. It may pass if it takes writes, but not as an ensemble.

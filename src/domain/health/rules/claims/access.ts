@@ -157,6 +157,15 @@ function findWithheld(servers: readonly MemberSample[]): Judgment | undefined {
   );
 }
 
+/** An unknown judgment because only the leader shows another member list. */
+export const doubtedList = (): Judgment =>
+  unproven(
+    l10n.t('The leader shows another member list, which may only be an old one from its snapshot.'),
+    l10n.t(
+      'Compare the servers’ server.N lines. If they agree, restart the leader while the others hold a quorum.',
+    ),
+  );
+
 /** An unknown judgment because a server did not show its member list. */
 export function unknownMembers({ servers }: EnsembleModel): Judgment {
   const unlisted = servers.filter((one) => selfReportOf(one) && !selfReportOf(one)?.list);

@@ -21,7 +21,7 @@ import {
   readLogStep,
   recoverySteps,
 } from '../server/quorum';
-import { findSessionless, findUnseen, unknownMembers } from './access';
+import { doubtedList, findSessionless, findUnseen, unknownMembers } from './access';
 import {
   type ClaimInput,
   confirmed,
@@ -51,6 +51,7 @@ export function judgeAllPresent({ samples, model }: ClaimInput): Judgment {
   ];
   if (findings.length > 0) return violated(...findings);
   if (isShort > 0) return unsettled();
+  if (model.isLeaderListDoubted) return doubtedList();
   if (model.disagreements.length > 0) {
     return unproven(
       l10n.t('The servers disagree about the ensemble.'),

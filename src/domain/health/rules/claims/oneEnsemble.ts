@@ -7,7 +7,14 @@ import { isOnlyLagging, modelEnsemble } from '../../monitoring/ensembleModel';
 import { selfReportOf, type MemberSample, roleOf, sampleOf } from '../../monitoring/ensembleSample';
 import { listAddresses, memberAddresses, nameServers } from '../../monitoring/serverNames';
 import { spanOf, trailingSamples } from '../server/history';
-import { clientServers, findAbsent, findSessionless, findUnseen, unknownMembers } from './access';
+import {
+  clientServers,
+  doubtedList,
+  findAbsent,
+  findSessionless,
+  findUnseen,
+  unknownMembers,
+} from './access';
 import {
   type ClaimInput,
   confirmed,
@@ -32,6 +39,7 @@ export function judgeOneEnsemble({ samples, model }: ClaimInput): Judgment {
   });
   if (lasting[0] && isOnlyLagging(model))
     return unproven(l10n.t('A server is behind the leader.'), l10n.t('Resolve that first.'));
+  if (lasting[0]?.kind === 'lists' && model.isLeaderListDoubted) return doubtedList();
   if (lasting[0]) return violated(describeSplit(lasting[0], lasting));
   if (disagreements.length > 0) return unsettled();
   if (!model.hasQuorum) return violated(l10n.t('No server that responds has a leader.'));
@@ -70,13 +78,6 @@ function describeSplit(gravest: Disagreement, all: readonly Disagreement[]): Rul
   const evidence = all.flatMap(({ kind, sides }) => sides.map((side) => describeSide(kind, side)));
   const shared = { evidence: sentences(evidence), servers: memberAddresses(gravest.sides.flat()) };
   if (gravest.kind === 'lists') {
-    // A server shows the list from its snapshot until it has followed a leader, whatever its file says.
-    const mayBeStale =
-      gravest.sides.length === 2 &&
-      gravest.sides.some((side) => side.every((server) => roleOf(server) === 'leader'));
-    const restartLeader = l10n.t(
-      'Compare the servers’ server.N lines. If they agree, restart the leader while the others hold a quorum: it can show an old list from its snapshot.',
-    );
     return {
       ...shared,
       severity: 'warning',
@@ -84,7 +85,6 @@ function describeSplit(gravest: Disagreement, all: readonly Disagreement[]): Rul
       shortTitle: l10n.t('Member lists differ'),
       cause: l10n.t("A membership change may be unfinished. The leader's list decides who votes."),
       remedy: [
-        ...(mayBeStale ? [{ text: restartLeader }] : []),
         {
           text: l10n.t(
             'Make the files agree. Restart one server at a time, and only while the others hold a quorum.',

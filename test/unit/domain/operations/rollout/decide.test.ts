@@ -101,7 +101,7 @@ describe('the decision', () => {
       'has another list',
       server(1, {}, {}, FOUR),
       'unsafe',
-      [disagree, 'The servers have different member lists.'],
+      [disagree, 'The servers have different member lists.', containing('add conf')],
     ],
     ['has just begun to lead too', server(1, { role: 'leader' }), 'unsafe', [disagree]],
     ['is down', silent(1, 'refused'), 'unsafe', ['Server 1 is down. Start it first.'], false],

@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { modelEnsemble } from '../../../../../../src/domain/health/monitoring/ensembleModel';
 import type { MemberSample } from '../../../../../../src/domain/health/monitoring/ensembleSample';
-import { answered, electing } from '../../monitoring/samples';
+import { answered, electing, listOf } from '../../monitoring/samples';
 import {
+  type Change,
   check,
+  down,
   failed,
   judge,
   keeper,
@@ -165,6 +167,49 @@ describe('the claims', () => {
     const samples = observe(() => false, { members: size });
     expect(judge(samples)).toEqual(['ccccc', ...alarms]);
     expect(check(samples).claims?.[1]?.evidence).toContain(`survives: ${spare}.`);
+  });
+
+  describe('with a leader whose list may be from its snapshot', () => {
+    const old = (voters: number[], values = {}): Change => ({
+      session: { list: listOf(...voters), mayBeOutdated: true },
+      values,
+    });
+    const SPLIT = 'warning ensemble-split';
+
+    it.each<[string, Script, string[]]>([
+      ['it agrees', (id) => id === 1 && old([1, 2, 3]), ['ccccc']],
+      ['it lacks a voter', (id) => id === 1 && old([1, 2]), ['uuccc']],
+      ['it is a standalone server’s', (id) => id === 1 && old([]), ['uuccc']],
+      [
+        'mntr agrees with the followers',
+        (id) => id === 1 && old([1, 2], { quorum_size: 3, synced_followers: 2 }),
+        ['uuccc'],
+      ],
+      [
+        'mntr agrees with the list',
+        (id) => id === 1 && old([1, 2], { quorum_size: 2 }),
+        ['vvccc', SPLIT, 'warning quorum-at-risk'],
+      ],
+      [
+        'the followers disagree too',
+        (id) => (id === 1 ? old([1, 2, 3]) : id === 2 && { list: [1, 2, 3, 4] }),
+        ['vuccc', SPLIT],
+      ],
+    ])('judge the lists if %s', (_, script, expected) => {
+      expect(judge(observe(script))).toEqual(expected);
+    });
+
+    it('miss only the voters that the followers list', () => {
+      const missing = (...stopped: number[]) => {
+        const script: Script = (id) =>
+          id === 1
+            ? old([1, 2, 3, 4])
+            : stopped.includes(id) && { ...down(id), address: { isDiscovered: id === 4 } };
+        const { findings } = check(observe(script, { asked: [1, 2, 3, 4] }));
+        return findings.flatMap(({ servers }) => servers);
+      };
+      expect([missing(4), missing(3, 4)]).toEqual([[], ['s3']]);
+    });
   });
 
   it('report a frozen follower once, with the pause as the cause', () => {

@@ -67,9 +67,9 @@ describe('the finding about a split', () => {
     });
   });
 
-  it('allows for files that agree if only the leader’s list differs', () => {
+  it('blames the files if the leader is known to run with another list', () => {
     expect(findingOf('one-ensemble', only(1, { session: { list: OBSERVED } })).steps).toEqual(
-      starting('Compare the servers’ server.N lines. If they agree, restart the leader', 'Make'),
+      starting('Make the files agree'),
     );
   });
 });
