@@ -5,7 +5,7 @@ import type { RegisteredServer } from '../../domain/rings/discovery/parse';
 import { findLoad } from '../../domain/rings/observedLoad';
 import { computeKeyLoads, fairShares, zipf } from '../../domain/rings/placement/balance';
 import { createPlacement } from '../../domain/rings/placement/createPlacement';
-import { predictLoads } from '../../domain/rings/placement/load';
+import { predictLoads, type WeightedKeys } from '../../domain/rings/placement/load';
 import { matchServers } from '../../domain/rings/placement/matchServers';
 import { isUp, nameIn, nameOf } from '../../domain/rings/placement/members';
 import { findKeyChange } from '../../domain/rings/placement/movement';
@@ -40,6 +40,8 @@ export interface RingInput {
   };
   /** Observed load by address. */
   readonly load?: Readonly<Record<string, number>> | undefined;
+  /** The keys that the observed load follows in a what-if. */
+  readonly traffic?: WeightedKeys | undefined;
 }
 
 /** The current placement and, for comparison, the placement after the what-if. */
@@ -59,7 +61,7 @@ export interface RingResult {
 
 /** Computes all data for the ring view, or returns the problems with the input. */
 export function computeRing(input: RingInput): Result<RingResult> {
-  const { members, preset, options, assignment, whatIf, next, rates, load } = input;
+  const { members, preset, options, assignment, whatIf, next, rates, load, traffic } = input;
   const now = createPlacement(preset, members, options, assignment);
   if (isProblems(now)) return now;
   const then = next && createPlacement(next.preset, next.servers, next.options);
@@ -94,7 +96,7 @@ export function computeRing(input: RingInput): Result<RingResult> {
   const afterShares = after?.shares();
   const afterFair = after && fairShares(after);
   const known = moves?.unknown ? undefined : moves;
-  const afterLoads = after && known && loads && predictLoads(now, after, known, loads);
+  const afterLoads = after && known && loads && predictLoads(now, after, known, loads, traffic);
   const indexAfter = new Map(afterRows.map((row, i) => [row, i]));
   const rho = (share: number) => rates && { utilization: utilization(rates, share) };
   const servers = [...rowOf].map(([name, row]): RingServer => {

@@ -11,7 +11,7 @@ import { describeLeader, describeServerState } from '../../domain/rings/descript
 import type { RegisteredServer } from '../../domain/rings/discovery/parse';
 import { findLoad } from '../../domain/rings/observedLoad';
 import { zipf } from '../../domain/rings/placement/balance';
-import { predictLoads } from '../../domain/rings/placement/load';
+import { predictLoads, type WeightedKeys } from '../../domain/rings/placement/load';
 import { nameOf } from '../../domain/rings/placement/members';
 import {
   computeKeyMovement,
@@ -32,7 +32,7 @@ import { displayName } from '../../domain/znodes/displayName';
 import type { FromRingPage, RingComparison, RingEvent, ToRingPage } from '../../protocol/ring';
 import type { ConnectionLookup } from '../shared/znodes/target';
 import { applyMessage, type RingAction } from './choices';
-import { computeRing, type RingResult } from './compute';
+import { computeRing, type RingInput, type RingResult } from './compute';
 import { type Feed, type FeedState, INITIAL_FEED_STATE } from './feed';
 import { KeyLoader, type KeyReader, type LoadedKeys, toKeyAccess } from './keySource';
 import { computeKeyTrace } from './keyTrace';
@@ -106,7 +106,7 @@ export class RingController implements Disposable {
     this.keptWhatIf = current.whatIf;
     this.keys = new KeyLoader(context.keys, () => {
       this.postKeyList();
-      if (this.current.rates) this.update();
+      if (this.current.rates || this.current.load) this.update();
       else this.postKeyTrace();
     });
     this.restartFeed();
@@ -288,7 +288,7 @@ export class RingController implements Disposable {
     if (!result) return;
     const { load = {}, whatIf } = current;
     const weights = await computeSuggestedWeights(
-      { ...result, whatIf },
+      { ...result, whatIf, traffic: this.pickTraffic() },
       load,
       this.createStalenessCheck(),
     );
@@ -296,6 +296,15 @@ export class RingController implements Disposable {
     else if (result === this.result) {
       context.notify(l10n.t('No weights were found that would spread this load more evenly.'));
     }
+  }
+
+  /** Picks the keys that the observed load follows. If none is hotter, it follows the hash space. */
+  private pickTraffic(): WeightedKeys | undefined {
+    const { loaded } = this.keys;
+    const { load, popularity } = this.current;
+    return load && (loaded.requests || popularity)
+      ? pickComparedKeys(loaded, this.members.length, popularity)
+      : undefined;
   }
 
   private async compare(): Promise<void> {
@@ -333,6 +342,7 @@ export class RingController implements Disposable {
       ...this.current,
       members,
       ...resolvePreset(this.current, this.state),
+      traffic: this.pickTraffic(),
       ...(total > 0 &&
         total === first.length && {
           requests: { keys: first.map(encodeUtf8), popularity, counts },
@@ -437,16 +447,17 @@ function computeMovedShare(
   return computeKeyMovement(earlier, later, bytes, zipf(keys.length, popularity)).moved;
 }
 
-/** Picks at most `max` keys with their weights, or none if the hash space is the better guide. */
-function pickComparedKeys(loaded: LoadedKeys, max: number, popularity = 0) {
+/** Picks as many keys as a pool of `servers` can place, or none if the hash space is a better guide. */
+function pickComparedKeys(loaded: LoadedKeys, servers: number, popularity = 0): WeightedKeys {
+  const max = Math.max(MIN_COMPARED_KEYS, Math.floor(MAX_SCORES / servers));
   const { first, requests } = loaded;
   if (requests) {
     const picked = sampleRequests(requests, Math.min(max, first.length));
     const { keyAt } = toKeyAccess(loaded);
-    return { keys: [...picked.keys()].map(keyAt), weights: [...picked.values()] };
+    return { keys: [...picked.keys()].map(keyAt).map(encodeUtf8), weights: [...picked.values()] };
   }
-  if (first.length < MIN_COMPARED_KEYS) return { keys: [], weights: undefined };
-  const keys = first.slice(0, max);
+  if (first.length < MIN_COMPARED_KEYS) return { keys: [] };
+  const keys = first.slice(0, max).map(encodeUtf8);
   return { keys, weights: zipf(keys.length, popularity) };
 }
 
@@ -460,13 +471,12 @@ async function compareStrategies(
 ): Promise<Omit<RingComparison, 'type' | 'version'> | undefined> {
   const { servers } = now;
   const rows: Strategy[] = [];
-  const max = Math.max(MIN_COMPARED_KEYS, Math.floor(MAX_SCORES / servers.length));
-  const { keys: some, weights } = pickComparedKeys(loaded, max, popularity);
+  const { keys, weights } = pickComparedKeys(loaded, servers.length, popularity);
   const random = new Random(COMPARISON_SEED);
   const input = {
     servers,
     current: now,
-    keys: some.map(encodeUtf8),
+    keys,
     popularity: weights,
     random: () => random.next(),
   };
@@ -476,7 +486,7 @@ async function compareStrategies(
     if (isOutdated()) return undefined;
   }
   const leaver = servers.filter(({ down }) => down !== true).at(-1)?.address ?? '';
-  return { strategies: rows, leaver: displayName(leaver, 60), keys: some.length };
+  return { strategies: rows, leaver: displayName(leaver, 60), keys: keys.length };
 }
 
 /**
@@ -486,18 +496,20 @@ async function compareStrategies(
  * weights exist or the request becomes outdated.
  */
 export async function computeSuggestedWeights(
-  ring: Pick<RingResult, 'now' | 'base'> & { readonly whatIf?: WhatIf },
+  ring: Pick<RingResult, 'now' | 'base'> & Partial<Pick<RingInput, 'whatIf' | 'traffic'>>,
   load: Readonly<Record<string, number>>,
   isOutdated: () => boolean,
 ): Promise<Readonly<Record<string, number>> | undefined> {
-  const { now, whatIf } = ring;
+  const { now, whatIf, traffic } = ring;
   const changed = whatIf && tryWhatIf(ring.base, { ...whatIf, weights: {} });
   const base = changed && !isProblems(changed) ? changed : ring.base;
   const { servers } = base;
   const observed = now.servers.map((server) => findLoad(load, server));
   const loads =
-    base === now ? observed : predictLoads(now, base, computeMovement(now, base), observed);
-  const search = suggestWeights(base, loads);
+    base === now
+      ? observed
+      : predictLoads(now, base, computeMovement(now, base), observed, traffic);
+  const search = suggestWeights(base, loads, traffic);
   let step = search.next();
   while (step.done !== true) {
     await setImmediate();

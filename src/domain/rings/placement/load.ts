@@ -1,13 +1,41 @@
+import { computeKeyLoads } from './balance';
 import { matchServers } from './matchServers';
 import type { Movement } from './movement';
 import type { Placement } from './placement';
 
+/** Keys, and how often each is requested, in any unit. */
+export interface WeightedKeys {
+  readonly keys: readonly Uint8Array[];
+  readonly weights?: ArrayLike<number> | undefined;
+}
+
 /**
  * Predicts the load of each server in `after` from the `loads` observed on `before`, in the same
- * unit. Hash space that stays keeps its server's load density; hash space that moves carries the
- * mean density of everything that moves. A server with no share contributes no load.
+ * unit. A server's load is divided among its keys in `traffic`, and follows them, so a hot key moves
+ * as a whole. The load of a server without such keys follows its hash space.
  */
 export function predictLoads(
+  before: Placement,
+  after: Placement,
+  movement: Movement,
+  loads: readonly number[],
+  { keys, weights }: WeightedKeys = { keys: [] },
+): number[] {
+  const requests = computeKeyLoads(before, keys, weights);
+  const loadByKey = Array.from(
+    before.ownersOf(keys),
+    (owner, i) => ((loads[owner] ?? 0) * (weights?.[i] ?? 1)) / (requests[owner] ?? 1),
+  );
+  const ofKeys = computeKeyLoads(after, keys, loadByKey);
+  const rest = loads.map((load, i) => (requests[i] ? 0 : load));
+  return followHashSpace(before, after, movement, rest).map((load, i) => load + (ofKeys[i] ?? 0));
+}
+
+/**
+ * Hash space that stays keeps its server's load density; hash space that moves carries the mean
+ * density of everything that moves. A server with no share contributes no load.
+ */
+function followHashSpace(
   before: Placement,
   after: Placement,
   { gains, losses }: Movement,

@@ -1,7 +1,7 @@
 import { sum } from '../../common/arithmetic';
 import { isProblems } from '../../common/problem';
 import { computeBalance, fairShares } from './balance';
-import { predictLoads } from './load';
+import { predictLoads, type WeightedKeys } from './load';
 import { computeMovement } from './movement';
 import type { Placement } from './placement';
 
@@ -23,12 +23,14 @@ const DAMPING = 0.8;
  * Searches for weights that balance the observed loads relative to the current weights. Each round
  * corrects every weight by its server's deviation from its fair share. Yields after each round so
  * the caller can avoid blocking the event loop. Servers that are down keep their weights.
+ * @param traffic the keys that the loads follow; see `predictLoads`
  * @returns the weights in server order, or undefined if the preset ignores weights or nothing
  *   better was found
  */
 export function* suggestWeights(
   now: Placement,
   loads: readonly number[],
+  traffic?: WeightedKeys,
 ): Generator<undefined, number[] | undefined> {
   if (!now.preset.weighted || loads.every((load) => load === 0)) return undefined;
   const targets = fairShares(now);
@@ -42,7 +44,7 @@ export function* suggestWeights(
       const weights = exact.map((weight, i) =>
         targets[i] === 0 ? (present[i] ?? 1) : roundWeight(weight),
       );
-      const tried = tryWeights(now, weights, loads);
+      const tried = tryWeights(now, weights, loads, traffic);
       yield undefined;
       if (!tried) break;
       const found = imbalance(tried.loads);
@@ -65,10 +67,11 @@ function tryWeights(
   now: Placement,
   weights: readonly number[],
   loads: readonly number[],
+  traffic: WeightedKeys | undefined,
 ): { readonly loads: readonly number[]; readonly points: number } | undefined {
   const servers = now.servers.map((server, i) => ({ ...server, weight: weights[i] ?? 1 }));
   const after = now.withServers(servers);
   if (isProblems(after)) return undefined;
-  const expected = predictLoads(now, after, computeMovement(now, after), loads);
+  const expected = predictLoads(now, after, computeMovement(now, after), loads, traffic);
   return { loads: expected, points: after.ring?.hi.length ?? 0 };
 }

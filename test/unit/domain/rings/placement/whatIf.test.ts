@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { isProblems } from '../../../../../src/domain/common/problem';
 import { encodeUtf8 } from '../../../../../src/domain/common/textCoding';
-import { computeBalance } from '../../../../../src/domain/rings/placement/balance';
+import { computeBalance, computeKeyLoads } from '../../../../../src/domain/rings/placement/balance';
 import { createPlacement } from '../../../../../src/domain/rings/placement/createPlacement';
-import { predictLoads } from '../../../../../src/domain/rings/placement/load';
+import { predictLoads, type WeightedKeys } from '../../../../../src/domain/rings/placement/load';
 import { computeMovement } from '../../../../../src/domain/rings/placement/movement';
 import type { Placement } from '../../../../../src/domain/rings/placement/placement';
 import {
@@ -88,8 +88,12 @@ describe('expected load', () => {
 });
 
 describe('suggested weights', () => {
-  const suggested = (now: Placement, loads: readonly number[]): number[] | undefined => {
-    const search = suggestWeights(now, loads);
+  const suggested = (
+    now: Placement,
+    loads: readonly number[],
+    traffic?: WeightedKeys,
+  ): number[] | undefined => {
+    const search = suggestWeights(now, loads, traffic);
     for (;;) {
       const { done, value } = search.next();
       if (done === true) return value;
@@ -112,6 +116,31 @@ describe('suggested weights', () => {
       expect(computeBalance(expected).maxOverMean).toBeLessThan(1.15);
     },
   );
+
+  it('balances requests better if it knows their hot key', () => {
+    const now = placementOf('twemproxy-ketama');
+    const keys = Array.from({ length: 2000 }, (_, i) => encodeUtf8(`${i}:user`));
+    const counts = keys.map((_, i) => (i === 0 ? 250 : 1));
+    const loads = [...computeKeyLoads(now, keys, counts)];
+    const imbalanceWith = (weights: readonly number[] = []): number => {
+      const after = now.withServers(
+        SERVERS.map((each, i) => ({ ...each, weight: weights[i] ?? 1 })),
+      );
+      if (isProblems(after)) throw new Error(after[0]?.message);
+      return computeBalance(computeKeyLoads(after, keys, counts)).maxOverMean;
+    };
+    expect(imbalanceWith(suggested(now, loads))).toBeGreaterThan(1.1);
+    expect(imbalanceWith(suggested(now, loads, { keys, weights: counts }))).toBeLessThan(1.05);
+  });
+
+  it('keeps the load of a server that has none of the given keys', () => {
+    const now = placementOf('twemproxy-ketama');
+    const after = now.withServers(SERVERS.slice(1));
+    if (isProblems(after)) throw new Error(after[0]?.message);
+    const traffic = { keys: [encodeUtf8('only')] };
+    const later = predictLoads(now, after, computeMovement(now, after), [1, 2, 3, 4, 5], traffic);
+    expect(later.reduce((sum, load) => sum + load, 0)).toBeCloseTo(15, 6);
+  });
 
   it('suggests nothing if the preset ignores weights or the load is already even', () => {
     const jump = placementOf('jump');
