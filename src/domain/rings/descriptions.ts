@@ -9,6 +9,7 @@ export function describeServerState(state: RegisteredServer['state']): string {
     up: l10n.t('up'),
     down: l10n.t('down'),
     draining: l10n.t('draining'),
+    standby: l10n.t('on standby'),
     unknown: l10n.t('unknown'),
   }[state];
 }

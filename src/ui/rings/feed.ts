@@ -1,7 +1,7 @@
 import type { Disposable } from '../../base/disposable';
 import type { MembershipKind } from '../../domain/rings/discovery/kinds';
 import type { MemberProblem, RegisteredServer } from '../../domain/rings/discovery/parse';
-import type { Server } from '../../domain/rings/placement/types';
+import type { ListedServer } from '../../domain/rings/proxies/pool';
 import type { RingFacts } from '../../domain/rings/ringFacts';
 
 /** The latest known servers of a ring. */
@@ -24,11 +24,11 @@ export const INITIAL_FEED_STATE: FeedState = {
 /** Reports a ring's servers to a callback, first on creation and then on every change. */
 export type Feed = Disposable;
 
-/** Converts a static server list to members. Their state is unknown unless they are marked down. */
-export function toListedMembers(servers: readonly Server[]): RegisteredServer[] {
+/** Converts a static server list to members. The state of those that get keys is unknown. */
+export function toListedMembers(servers: readonly ListedServer[]): RegisteredServer[] {
   return servers.map((server) => ({
     ...server,
-    state: server.down === true ? 'down' : 'unknown',
+    state: server.state ?? (server.down === true ? 'down' : 'unknown'),
     child: server.address,
   }));
 }

@@ -4,9 +4,9 @@ import type { ZnodeStat } from '../../znodes/stat';
 
 /**
  * `unknown` means there is no evidence that the member is alive, for example because its znode is
- * persistent.
+ * persistent. A member on `standby` takes over when the others are down.
  */
-export type MemberState = 'up' | 'down' | 'draining' | 'unknown';
+export type MemberState = 'up' | 'down' | 'draining' | 'standby' | 'unknown';
 
 /** A child znode, with its data and stat if they were read. */
 export interface ChildInput {

@@ -239,7 +239,7 @@ function magnifyPoints(
     rule: sentences(
       describeSearch(ring),
       wraps && l10n.t('Here, the ring wraps around.'),
-      !shown.placement.servers.every(isUp) && l10n.t('Servers that are down have no points.'),
+      !shown.placement.servers.every(isUp) && l10n.t('Only active servers have points.'),
     ),
     key: { at: 0.5, label: formatPosition(origin, ring.bits) },
     marks: placed.map(({ at, point: { server, position, change } }) => ({

@@ -1,8 +1,8 @@
 import * as l10n from '../../../base/l10n';
 import { isIpAddress, splitAddress, toAddress } from '../../znodes/connection/address';
-import type { Options, Server } from '../placement/types';
+import type { Options } from '../placement/types';
 import type { Budget } from './budget';
-import type { NoRing, Pool, PoolWarning, RingOrReason } from './pool';
+import type { NoRing, Pool, ListedServer, PoolWarning, RingOrReason } from './pool';
 import {
   asAssumption,
   changesAtRunTime,
@@ -186,8 +186,8 @@ function readServers(
   localities: readonly YamlNode[],
   usesNames: boolean,
   budget: Budget,
-): Server[] | NoRing {
-  const servers: Server[] = [];
+): ListedServer[] | NoRing {
+  const servers: ListedServer[] = [];
   for (const locality of localities.length > 0 ? localities : [cluster]) {
     const zone = protoAt(locality, 'locality', 'zone')?.text;
     const list = (protoAt(locality, 'lb_endpoints') ?? protoAt(locality, 'hosts'))?.items ?? [];
@@ -207,7 +207,7 @@ function readServer(
   zone: string | undefined,
   usesNames: boolean,
   budget: Budget,
-): Server | NoRing {
+): ListedServer | NoRing {
   // Any number of clusters can share their endpoints through EDS.
   const textAt = (node: YamlNode | undefined, ...path: string[]): string | undefined => {
     const text = protoAt(node, ...path)?.text;
@@ -238,6 +238,7 @@ function readServer(
     ...(weight !== undefined && { weight: Number(weight) }),
     ...(zone !== undefined && { zone }),
     ...(!['UNKNOWN', 'HEALTHY'].includes(health) && { down: true }),
+    ...(health === 'DRAINING' && { state: 'draining' }),
   };
 }
 

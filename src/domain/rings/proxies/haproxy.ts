@@ -3,9 +3,8 @@ import { sentences } from '../../common/joinText';
 import { isIpAddress } from '../../znodes/connection/address';
 import { parseBalance } from '../placement/presets/haproxyKeys';
 import { splitHostPort } from '../placement/presets/vnodes';
-import type { Server } from '../placement/types';
 import type { Budget } from './budget';
-import type { NoRing, Pool, PoolWarning, RingOrReason } from './pool';
+import type { NoRing, Pool, ListedServer, PoolWarning, RingOrReason } from './pool';
 import {
   asAssumption,
   changesAtRunTime,
@@ -443,16 +442,17 @@ function expandTemplate(
  * Converts lines to servers. Backup servers get keys only if no other server does: the first of
  * them, or all with `option allbackups`.
  */
-function toServers(lines: readonly HaproxyServer[], usesAllBackups: boolean): Server[] {
+function toServers(lines: readonly HaproxyServer[], usesAllBackups: boolean): ListedServer[] {
   const usable = lines.filter(({ disabled, weight }) => !disabled && Number(weight) !== 0);
   const hasActive = usable.some(({ backup }) => !backup);
+  const isWaiting = (line: HaproxyServer): boolean =>
+    line.backup === true && (hasActive || (!usesAllBackups && line !== usable[0]));
   return lines.map((line) => ({
     name: line.name,
     address: line.address,
     ...(line.id !== undefined && { id: Number(line.id) }),
     ...(line.weight !== undefined && { weight: Number(line.weight) }),
-    down:
-      line.disabled === true ||
-      (line.backup === true && (hasActive || (!usesAllBackups && line !== usable[0]))),
+    down: line.disabled === true || isWaiting(line),
+    ...(line.disabled !== true && isWaiting(line) && { state: 'standby' }),
   }));
 }

@@ -1,3 +1,4 @@
+import type { MemberState } from '../../applications/common/memberFormat';
 import type { Options, Server } from '../placement/types';
 
 /** A pool of servers in a configuration file. */
@@ -19,8 +20,13 @@ export interface PoolRing {
   /** Options set in the file, plus program defaults that differ from the preset's. */
   readonly options: Options;
   /** The servers in file order. Servers that get no keys are marked `down`. */
-  readonly servers: readonly Server[];
+  readonly servers: readonly ListedServer[];
   readonly warnings: readonly PoolWarning[];
+}
+
+export interface ListedServer extends Server {
+  /** Why the server is marked `down`, if it can still run. */
+  readonly state?: Extract<MemberState, 'draining' | 'standby'>;
 }
 
 /** Something besides the servers and options that bears on a pool's placement. */

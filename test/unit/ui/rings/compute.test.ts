@@ -7,12 +7,14 @@ import type { Placement } from '../../../../src/domain/rings/placement/placement
 import type { WhatIf } from '../../../../src/domain/rings/placement/whatIf';
 import { usablePresets } from '../../../../src/domain/rings/presetChoice';
 import type { PoolRing } from '../../../../src/domain/rings/proxies/pool';
+import { readPools } from '../../../../src/domain/rings/proxies/readPools';
 import { applyMessage } from '../../../../src/ui/rings/choices';
 import { computeRing, type RingResult } from '../../../../src/ui/rings/compute';
 import {
   computeSuggestedWeights,
   describeMembershipChange,
 } from '../../../../src/ui/rings/controller';
+import { toListedMembers } from '../../../../src/ui/rings/feed';
 import { computeKeyTrace } from '../../../../src/ui/rings/keyTrace';
 
 const memberOf = (address: string, more: Partial<RegisteredServer> = {}): RegisteredServer => ({
@@ -41,6 +43,21 @@ function placementOf(members: readonly RegisteredServer[], preset = 'twemproxy-k
 }
 
 describe('computeRing', () => {
+  it('says why a server in a proxy’s file gets no keys', () => {
+    const lines = ['', 'backup', 'disabled', 'backup disabled'].map(
+      (words, i) => `  server s${i} 10.0.0.${i}:80 ${words}`,
+    );
+    const [pool] = readPools(['backend b', '  balance uri', ...lines].join('\n'), 'haproxy.cfg');
+    if (!pool || 'reason' in pool) throw new Error('no pool');
+    const { servers } = ringOf(NOTHING, pool.preset, toListedMembers(pool.servers));
+    expect(servers.map(({ state, share }) => [state, share])).toEqual([
+      ['', 1],
+      ['standby', 0],
+      ['down', 0],
+      ['down', 0],
+    ]);
+  });
+
   it('reports no gains, losses or moved arcs if the movement is unknown', () => {
     const whatIf = { removed: ['10.0.0.1:11211'], added: [], options: { hash_tag: '{}' } };
     const { afterView, servers } = ringOf(whatIf);

@@ -40,7 +40,7 @@ frontend none
         servers: [
           { name: 'a b', address: '10.0.0.1:80', weight: 10, id: 7, down: false },
           { name: 'c', address: '10.0.0.2:80', weight: 0, down: false },
-          { name: 'd e', address: '10.0.0.3:80', weight: 10, down: true },
+          { name: 'd e', address: '10.0.0.3:80', weight: 10, down: true, state: 'standby' },
         ],
         warnings: [
           {

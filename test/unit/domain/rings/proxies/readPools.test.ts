@@ -118,7 +118,7 @@ gamma:
       preset: 'envoy-ring-hash',
       options: { minimum_ring_size: 2048, hash_function: 'MURMUR_HASH_2' },
       servers: [
-        { address: '10.0.0.1:1', weight: 3, zone: 'east', down: true },
+        { address: '10.0.0.1:1', weight: 3, zone: 'east', down: true, state: 'draining' },
         { address: '10.0.0.1:2', name: 'two', zone: 'east' },
       ],
       warnings: [{ level: 'caveat', text: expect.stringMatching(/^priority can send/) as string }],
