@@ -15,7 +15,7 @@ export interface Goal {
   /** The recommended action if the goal is missed. */
   readonly advice: string;
   /** Set if the goal limits the headroom: its name there, and the value at which it runs out. */
-  readonly runsOut?: { readonly label: string; readonly at?: number };
+  readonly runsOut?: { readonly label: string; readonly at?: number; readonly isPool?: true };
 }
 
 export type GoalParts = Pick<Goal, 'label' | 'limit' | 'input' | 'advice' | 'runsOut'> &

@@ -23,6 +23,8 @@ export interface ResourceHeadroom {
   readonly basis: LimitBasis;
   /** Whether a restart of all clients takes more of it than the normal peak does. */
   readonly isForRestart?: boolean;
+  /** Set for a limit of the pool, which the plan gives just enough servers to meet its goals. */
+  readonly isPool?: true;
 }
 
 /** The resource that runs out first. */
@@ -54,11 +56,12 @@ export function findHeadroom(input: PlanInput, planned: Evaluation): Headroom | 
   };
   const ceiling = findCeiling(evaluateAt);
   const resources = listUses(input, planned)
-    .map(({ name, label, basis }): ResourceHeadroom => {
+    .map(({ name, label, basis, isPool }): ResourceHeadroom => {
       const useAt = (factor: number) =>
         grow(factor, (grown) => listUses(input, grown).find((use) => use.name === name));
       const factor = findFull((at) => useAt(at)?.share);
-      return { name, label, factor, basis, isForRestart: useAt(factor)?.isForRestart === true };
+      const isForRestart = useAt(factor)?.isForRestart === true;
+      return { name, label, factor, basis, isForRestart, ...(isPool && { isPool }) };
     })
     .filter(({ factor }) => factor < (ceiling?.factor ?? Infinity))
     .concat(ceiling ?? [])
@@ -126,11 +129,12 @@ function listUses({ ensemble }: PlanInput, planned: Evaluation): Use[] {
       basis,
     };
   });
-  const estimate = (name: string, label: string, share: number): Use => ({
+  const estimate = (name: string, label: string, share: number, isPool?: true): Use => ({
     name,
     label,
     share,
     basis: 'estimated',
+    ...(isPool && { isPool }),
   });
   return [
     estimate('ensemble.memory', l10n.t('Memory'), sizing.heap.needed / heap.size),
@@ -142,6 +146,7 @@ function listUses({ ensemble }: PlanInput, planned: Evaluation): Use[] {
             goal.name,
             runsOut.label,
             goalUsage({ ...goal, limit: runsOut.at ?? goal.limit }),
+            runsOut.isPool,
           )
         : [],
     ),
@@ -150,6 +155,7 @@ function listUses({ ensemble }: PlanInput, planned: Evaluation): Use[] {
         `pool.limit${at + 1}`,
         l10n.t('Pool: {0}', name),
         pool && fits(pool.size.survivors) ? 0 : Infinity,
+        true,
       ),
     ),
   ];

@@ -178,14 +178,14 @@ export function checkPoolGoals(input: PlanInput, { size, load }: PoolChoice): Go
     checkGoal('pool.utilization', after.utilization, '%', {
       label: l10n.t('Utilization of the busiest pool server'),
       input: 'pool.utilizationGoal',
-      runsOut: { label: l10n.t('Busiest pool server'), at: 1 },
+      runsOut: { label: l10n.t('Busiest pool server'), at: 1, isPool: true },
       limit: load.utilizationGoal,
       advice: l10n.t('Add servers.'),
     }),
     checkGoal('pool.response', after.quantile(load.percentile), 's', {
       label: l10n.t('Response time'),
       input: 'pool.responseGoalMs',
-      runsOut: { label: l10n.t('Pool response time') },
+      runsOut: { label: l10n.t('Pool response time'), isPool: true },
       limit: load.response,
       advice: l10n.t('Add servers.'),
     }),

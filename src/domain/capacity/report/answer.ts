@@ -50,7 +50,7 @@ function findVerdict(
   }
   if (tone === 'unknown') return l10n.t('Confirm this size with a load test');
   if ([cores, memory, disk].some(({ isStated }) => isStated)) {
-    return isTight(plan.headroom)
+    return plan.headroom.resources.some(isTight)
       ? l10n.t('These machines are barely enough')
       : l10n.t('These machines are enough');
   }

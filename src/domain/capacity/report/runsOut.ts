@@ -15,8 +15,12 @@ const HORIZON_YEARS = 3;
 /** Growth is not extrapolated further than this. */
 const MAX_MONTHS = 120;
 
-/** Whether a resource has almost no headroom, or none. */
-export const isTight = ({ factor }: ResourceHeadroom): boolean => factor < MIN_HEADROOM;
+/**
+ * Whether a resource has so little headroom that the plan needs a warning. A pool's never does: it
+ * has the fewest servers that meet its goals, and its margins are in those goals and planned failures.
+ */
+export const isTight = ({ factor, isPool }: ResourceHeadroom): boolean =>
+  factor < MIN_HEADROOM && !isPool;
 
 /** Two digits are as many as the models can support. */
 const formatFactor = (factor: number): string => short(significant(factor, 2));
@@ -73,12 +77,10 @@ export function describeRunsOut({
  * @param now the time in ms since the epoch. Without it, growth gives a duration instead of a date.
  */
 export function describeHeadroom(headroom: Headroom, growth: number, now?: number): string {
-  const { factor, basis, months } = headroom;
-  if (isTight(headroom)) return describeTight(headroom);
-  const isOpenEnded = factor >= MAX_HEADROOM || basis === 'atLeast';
-  const carries = isOpenEnded
-    ? l10n.t('That can carry at least {0} times this load.', formatFactor(factor))
-    : l10n.t('That can carry about {0} times this load.', formatFactor(factor));
+  const { months } = headroom;
+  const tight = headroom.resources.find(isTight);
+  if (tight) return describeTight(tight);
+  const carries = describeFactor(headroom);
   if (months === undefined) return carries;
   return l10n.t(
     '{0} At {1} growth per year, it lasts {2}.',
@@ -88,7 +90,15 @@ export function describeHeadroom(headroom: Headroom, growth: number, now?: numbe
   );
 }
 
-function describeTight(headroom: Headroom): string {
+function describeFactor({ factor, basis }: Headroom): string {
+  if (factor < MIN_HEADROOM)
+    return l10n.t('The pool is sized for this load, with little room to grow.');
+  return factor >= MAX_HEADROOM || basis === 'atLeast'
+    ? l10n.t('That can carry at least {0} times this load.', formatFactor(factor))
+    : l10n.t('That can carry about {0} times this load.', formatFactor(factor));
+}
+
+function describeTight(headroom: ResourceHeadroom): string {
   const { factor, basis } = headroom;
   const label = describeBottleneck(headroom);
   if (!isUnproven(basis)) {

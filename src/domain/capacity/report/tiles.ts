@@ -2,6 +2,7 @@
 
 import * as l10n from '../../../base/l10n';
 import { bytes, short } from '../../common/numbers';
+import { BYTES, formatQuantity } from '../../common/quantity';
 import type { PlanInput } from '../inputs/inputFields';
 import { NETWORKS } from '../plan/ensembleShape';
 import type { Size } from '../plan/machine';
@@ -70,7 +71,20 @@ const describeSize = (
   input: { path, value: size, isSet: isStated },
 });
 
-function describePool({ input }: PlanFacts, { size, type }: PoolChoice): ReportTile {
+/** Gives the sizes that the pool's count depends on: a server's speed, and where its data is. */
+function describePoolServer({ size, type }: PoolChoice): string {
+  const rate = short(type.slots * type.requestsPerSecond);
+  return size.needs.some(({ id }) => id === 'disk')
+    ? l10n.t('{0} requests/s and {1} of disk each', rate, formatQuantity(type.diskBytes, BYTES))
+    : l10n.t(
+        '{0} requests/s and {1} of memory each',
+        rate,
+        formatQuantity(type.memoryBytes, BYTES),
+      );
+}
+
+function describePool({ input }: PlanFacts, pool: PoolChoice): ReportTile {
+  const { size, type } = pool;
   const { servers, survivors, binding } = size;
   const { instanceTypes } = input.pool;
   const reason = l10n.t(
@@ -83,7 +97,11 @@ function describePool({ input }: PlanFacts, { size, type }: PoolChoice): ReportT
     id: 'pool',
     title: l10n.t('Pool'),
     value: servers === 1 ? l10n.t('1 server') : l10n.t('{0} servers', servers),
-    reason: instanceTypes.length > 1 ? l10n.t('{0}: {1}', type.name, reason) : reason,
+    reason: l10n.t(
+      '{0}: {1}',
+      instanceTypes.length > 1 ? type.name : describePoolServer(pool),
+      reason,
+    ),
     state: 'raised',
     input: { path: 'pool.instanceTypes', value: [type], isSet: instanceTypes.length > 0 },
   };

@@ -12,7 +12,7 @@ import { buildReport } from '../../../../../src/domain/capacity/report/report';
 import { setLanguage, type Texts } from '../../../../../src/domain/common/language';
 import { GIB, MIB } from '../../../../../src/domain/common/numbers';
 import { findFile, generateFiles } from '../config/configSupport';
-import { factsOf, inputOf, sample, testedPlan } from '../plan/planSupport';
+import { factsOf, inputOf, sample, sampleText, testedPlan } from '../plan/planSupport';
 
 const SOLR = { uses: { solr: { nodes: 6, collections: 20, shards: 2, replicas: 2 } } };
 const WRITES = testedPlan(5);
@@ -106,6 +106,45 @@ describe('the answer of a plan', () => {
     const entered = report({ uses, pool: { instanceTypes: tiles[0]?.input.value } });
     expect(entered.tiles[0]).toMatchObject({ value: '5 servers', input: { isSet: true } });
     expect(entered.assumptions).toEqual(assumptions.slice(1));
+  });
+
+  it.each([
+    ['cache', '100,000 requests/s and 16 GiB of memory each: '],
+    ['database', '10,000 requests/s and 2 TB of disk each: 4 for utilization, and 1 for failures'],
+  ])('says on the tile what a server of a %s is', (use, reason) => {
+    const { tiles } = report({ uses: { [use]: getInitialValue(`uses.${use}`) } });
+    expect(tiles[0]?.reason).toContain(reason);
+  });
+
+  const LARGE_CACHE = { cache: { ...(getInitialValue('uses.cache') as object), items: 1e9 } };
+
+  it.each<[string, object]>([
+    ['Pool: memory', { uses: LARGE_CACHE }],
+    ['Pool: the backing store', JSON.parse(sampleText('cache'))],
+    ['Pool: disk', JSON.parse(sampleText('queue'))],
+    [
+      'Pool response time',
+      {
+        uses: { cache: { ...LARGE_CACHE.cache, items: 1e6, zipfExponent: 0, getsPerSecond: 2e6 } },
+        pool: { utilizationGoal: 0.95, responseGoalMs: 0.3 },
+      },
+    ],
+  ])('does not warn that it sized the pool to just fit: %s', (label, plan) => {
+    const { answer, runsOut } = report(plan);
+    expect(runsOut?.rows[0]).toMatchObject({ label, isTight: false });
+    expect(runsOut?.rows[0]?.factor).toBeLessThan(1.25);
+    expect(answer).toMatchObject({
+      tone: 'healthy',
+      detail: 'The pool is sized for this load, with little room to grow.',
+    });
+  });
+
+  it('warns about a tight ensemble, even if the pool runs out first', () => {
+    const ensemble = { cores: 2, heapBytes: 1000 * MIB };
+    const { answer, runsOut } = report({ uses: LARGE_CACHE, ownLoad: { znodes: 1.5e6 }, ensemble });
+    expect(runsOut?.rows[0]?.label).toBe('Pool: memory');
+    expect(answer).toMatchObject({ tone: 'warning', headline: 'These machines are barely enough' });
+    expect(answer.detail).toContain('Memory: almost no headroom.');
   });
 
   it('gives no green check to a plan with almost no headroom', () => {
