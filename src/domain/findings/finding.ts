@@ -84,7 +84,7 @@ export interface Finding extends RuleTraits {
   readonly cause?: string | undefined;
   /** The next steps, safest first. */
   readonly remedy: readonly RemedyStep[];
-  /** The violated claim that this finding reports. */
+  /** The claim that this finding violates or leaves unknown. */
   readonly claim?: HealthClaim['id'] | undefined;
   /** The rules whose findings became this one's cause. */
   readonly causeRules?: readonly string[] | undefined;

@@ -4,7 +4,11 @@ import { formatCount, measuredText, short, significant } from '../../domain/comm
 import type { Finding } from '../../domain/findings/finding';
 import { CLAIM_MS, UNBALANCED } from '../../domain/findings/thresholds';
 import { servingMembers } from '../../domain/health/monitoring/clientSurvey';
-import { isUnlisted, modelEnsemble } from '../../domain/health/monitoring/ensembleModel';
+import {
+  isPresenceUnknown,
+  isUnlisted,
+  modelEnsemble,
+} from '../../domain/health/monitoring/ensembleModel';
 import {
   type EnsembleSample,
   roleOf,
@@ -94,7 +98,8 @@ function describeQuorum(
   if (roles.includes('standalone')) {
     return { value: l10n.t('Standalone'), detail: l10n.t('no redundancy') };
   }
-  const { hasQuorum, present, voters, spare } = modelEnsemble(sample);
+  const model = modelEnsemble(sample);
+  const { hasQuorum, present, voters, spare } = model;
   if (!hasQuorum) {
     return { value: l10n.t('Lost'), detail: l10n.t('writes are not possible'), tone: 'error' };
   }
@@ -104,7 +109,10 @@ function describeQuorum(
   const isFull = present >= voters && spare !== 0;
   return {
     value,
-    detail: describeSpare(spare),
+    detail:
+      spare === 0 && isPresenceUnknown(model)
+        ? l10n.t('may not survive another failure')
+        : describeSpare(spare),
     tone: spare === undefined ? 'unknown' : isFull ? 'healthy' : 'warning',
   };
 }

@@ -107,8 +107,8 @@ describe('the claims, with only srvr allowed', () => {
     await follower?.kill();
     expect(await check(leader.connectString)).toEqual({
       code: 1,
-      alarms: [`Reduced quorum: 2 of 3 voters, without server ${follower?.id}`],
-      open: ['all-present violated', 'same-data unknown', 'serving violated'],
+      alarms: [`The quorum may be down to 2 of 3 voters, without server ${follower?.id}`],
+      open: ['all-present unknown', 'same-data unknown', 'serving violated'],
     });
   });
 

@@ -225,7 +225,7 @@ export const healthPage = (scene: () => HealthScene) =>
       const { id } = await ensemble.leader();
       await expect
         .poll(() => text('[data-tile="quorum"]'))
-        .toMatch(/^Quorum 2 of 3 cannot survive another failure ✓*✕✓*$/);
+        .toMatch(/^Quorum 2 of 3 (cannot|may not) survive another failure ✓*✕✓*$/);
       await unfold(workbench, 'events');
       await expect
         .poll(() => text('[data-section="events"]'))

@@ -3,6 +3,7 @@ import { type Disagreement, epochOfServer, findDisagreements, isSameServer } fro
 import {
   selfReportOf,
   type EnsembleSample,
+  failsWith,
   isSilent,
   type MemberSample,
   roleOf,
@@ -177,7 +178,7 @@ function buildModel(sample: EnsembleSample): EnsembleModel {
     return { ...facts, present: live.length, needed: undefined, groups, hasQuorum: serves, spare };
   }
   const needed = majority(voters);
-  const possible = voters - absent.filter(({ isVoter }) => isVoter === true).length;
+  const possible = voters - absent.filter((one) => one.isVoter === true && !mayFollow(one)).length;
   const seen = Math.min(voters, live.length);
   // The leader's count includes followers that we cannot reach, and shows when it has lost them.
   const known = counted === undefined ? seen : Math.min(counted, Math.max(seen, possible));
@@ -259,6 +260,17 @@ function inferLeader(voting: readonly MemberSample[], voters: number): MemberSam
   return isOnly && candidate?.kind === 'notServing' ? candidate : undefined;
 }
 
+/**
+ * Whether only a server's client port may be out of reach, so that the leader's count decides. That
+ * excludes a server that has frozen, which the leader counts until `syncLimit` has passed.
+ */
+const mayFollow = (server: MemberSample): boolean =>
+  server.kind === 'unreachable' && !(server.hasAnswered === true && failsWith(server, 'timeout'));
+
+/** Whether a voter that seems to be out may be in the quorum after all, since no leader counts. */
+export const isPresenceUnknown = ({ counted, absent }: EnsembleModel): boolean =>
+  counted === undefined && absent.some((one) => isVoting(one) && one.kind === 'unreachable');
+
 /** Whether a server's silence says more about our access than about the server. */
 function isHidden(
   server: MemberSample,
@@ -268,11 +280,10 @@ function isHidden(
 ): boolean {
   if (server.kind !== 'unreachable') return server.kind === 'notAsked';
   if (server.failure === 'certificate') return true;
-  const hangsUp = server.failure === 'hangUp';
-  // The leader counts a frozen follower as in sync until `syncLimit` has passed.
-  if (counted === voters && isVoting(server) && (hangsUp || !server.hasAnswered)) return true;
+  if (counted === voters && isVoting(server) && mayFollow(server)) return true;
   // Followers prove that there is a leader, and this is the only candidate.
   const others = servers.filter((other) => other !== server && isVoting(other));
+  const hangsUp = server.failure === 'hangUp';
   if (hangsUp && others.length > 0 && others.every((other) => roleOf(other) === 'follower'))
     return true;
   if (server.hasAnswered === true || server.isDiscovered !== true) return false;

@@ -38,7 +38,7 @@ it.each<[string, string, boolean, Script]>([
   ['Nothing is listening at s1, s2, s3', 'error', true, failing('closedPort')],
   ['health unknown. s1 fails.', 'unknown', true, failing('timeout')],
   ['health unknown. s1 fails.', 'unknown', false, failing('connectTimeout', 'Check your VPN.')],
-  ['Reduced quorum: 2 of 3 voters, without server 2', 'warning', true, only(2, down(2))],
+  ['The quorum may be down to 2 of 3 voters, without server 2', 'warning', true, only(2, down(2))],
   [
     'Server 2 is behind, and serves old data',
     'warning',

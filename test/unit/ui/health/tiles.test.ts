@@ -14,6 +14,8 @@ const [leader, follower] = [answered('s1', 'leader'), answered('s2', 'follower')
 
 it.each([
   ['3 of 3: survives 1 failure', [leader, follower, answered('s3', 'follower')]],
+  ['2 of 3: may not survive another failure', [leader, follower, unreachable('s3')]],
+  ['2 of 3: cannot survive another failure', [leader, follower, electing('s3')]],
   ['2 of 3: fault tolerance unknown', [leader, follower, notAsked('s3')]],
   ['–: no server is responding', [notAsked('s1'), unreachable('s2')]],
   ['Standalone: no redundancy', [answered('s1', 'standalone')]],

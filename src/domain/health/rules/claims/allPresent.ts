@@ -5,6 +5,7 @@ import { majority } from '../../../common/quorum';
 import type { RuleFinding } from '../../../findings/rule';
 import {
   type EnsembleModel,
+  isPresenceUnknown,
   isUnlisted,
   isVoting,
   modelEnsemble,
@@ -14,13 +15,7 @@ import type { MemberList } from '../../monitoring/selfReport';
 import { memberAddresses, nameServers } from '../../monitoring/serverNames';
 import { groupQuorum } from '../../monitoring/voteGroups';
 import { trailingSamples } from '../server/history';
-import {
-  describeAbsence,
-  isElecting,
-  isRunning,
-  readLogStep,
-  recoverySteps,
-} from '../server/quorum';
+import { describeAbsence, isElecting, readLogStep, recoverySteps } from '../server/quorum';
 import { doubtedList, findSessionless, findUnseen, unknownMembers } from './access';
 import {
   type ClaimInput,
@@ -49,6 +44,12 @@ export function judgeAllPresent({ samples, model }: ClaimInput): Judgment {
     ...describeNonVoting(model),
     ...(outsiders.length > 0 ? [describeMissingObservers(outsiders)] : []),
   ];
+  // From outside, a server that is down looks the same as one whose client port is out of reach.
+  const isUnseen = missing.length > 0 && missing.every(({ kind }) => kind === 'unreachable');
+  if (isUnseen && counted === undefined && findings.length === 1) {
+    const { evidence } = violated(...findings);
+    return { status: 'unknown', evidence, nextStep: l10n.t('Resolve that first.'), findings };
+  }
   if (findings.length > 0) return violated(...findings);
   if (isShort > 0) return unsettled();
   if (model.isLeaderListDoubted) return doubtedList();
@@ -120,8 +121,7 @@ function describeReducedQuorum(
 ): RuleFinding {
   const { spare, voters, present } = model;
   const names = nameServers(missing);
-  // Without the leader's count, a server that we can't reach may still vote.
-  const mayVote = model.counted === undefined && missing.some((one) => !isRunning(one));
+  const mayVote = isPresenceUnknown(model);
   const warning = mayVote
     ? l10n.t(
         'Unless only the client port is affected, one more failure stops the ensemble, so don’t restart a working voter.',
@@ -150,11 +150,18 @@ function describeReducedQuorum(
     title:
       present + missing.length > voters
         ? l10n.t('Voters not serving: {0}', names)
-        : l10n.t('Reduced quorum: {0} of {1} voters, without {2}', present, voters, names),
+        : mayVote
+          ? l10n.t(
+              'The quorum may be down to {0} of {1} voters, without {2}',
+              present,
+              voters,
+              names,
+            )
+          : l10n.t('Reduced quorum: {0} of {1} voters, without {2}', present, voters, names),
     shortTitle:
       missing.length === 1
-        ? capitalize(l10n.t('{0} is out', names))
-        : l10n.t('{0} voters are out', missing.length),
+        ? capitalize(l10n.t('{0} is not serving', names))
+        : l10n.t('{0} voters are not serving', missing.length),
     evidence: sentences(...missing.map(describeAbsence), outlook),
     remedy: [...recoverySteps(missing), readLogStep(missing)],
     servers: memberAddresses(missing),

@@ -51,22 +51,21 @@ export function judgeClaims(
 }
 
 function toJudgedClaim(name: Pick<HealthClaim, 'id' | 'title'>, judgment: Judgment): JudgedClaim {
-  const { status, evidence } = judgment;
-  if (judgment.status === 'unknown') {
-    const reason = sentences(evidence, judgment.nextStep);
-    const gap = { subject: name.title, reason, isEssential: true, isClaim: true };
-    return { claim: { ...name, ...judgment }, outcomes: [gap] };
-  }
-  const [first, ...others] = judgment.findings;
-  const claim = { ...name, status, evidence };
-  if (!first) return { claim, outcomes: [] };
+  const { findings: [first, ...others] = [], ...result } = judgment;
+  const claim = { ...name, ...result };
+  const gap = { subject: name.title, isEssential: true, isClaim: true };
+  const gaps =
+    result.status === 'unknown'
+      ? [{ ...gap, reason: sentences(result.evidence, result.nextStep) }]
+      : [];
+  if (!first) return { claim, outcomes: gaps };
   const finding = {
     ...absorb(first, others),
     evidence: sentences(
       first.evidence,
       ...others.flatMap((one) => [l10n.t('{0}.', one.title), one.evidence]),
     ),
-    claim: status === 'violated' ? name.id : undefined,
+    claim: claim.status === 'confirmed' ? undefined : name.id,
   };
-  return { claim, outcomes: [finding] };
+  return { claim, outcomes: [finding, ...gaps] };
 }

@@ -19,6 +19,8 @@ export type Judgment = { readonly evidence: string } & (
   | {
       readonly status: 'unknown';
       readonly nextStep: string;
+      /** The faults that leave it unknown. */
+      readonly findings?: readonly RuleFinding[];
       readonly isPending?: boolean;
       readonly asksForLog?: boolean;
     }

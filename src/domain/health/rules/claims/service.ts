@@ -11,6 +11,7 @@ import {
   modelEnsemble,
 } from '../../monitoring/ensembleModel';
 import {
+  acceptsNothing,
   failsWith,
   selfReportOf,
   type MemberSample,
@@ -87,13 +88,25 @@ function describeSilence(
     title: l10n.t('Clients get no answer from {0}', nameServers(all)),
     shortTitle: l10n.t('No answer for clients'),
     evidence: sentences(...dead.map(describeAbsence), ...stuck.map(describeStuck)),
-    // Any other error says more than a guess.
-    cause: all.every((server) => failsWith(server, 'timeout'))
-      ? l10n.t('Possible causes: a paused process, or no free file descriptors.')
-      : undefined,
+    cause: guessWhySilent(all, model),
     remedy: [...retire, ...adviseOn(all.filter((server) => !server.isRetired))],
     servers: memberAddresses(all),
   };
+}
+
+/** Returns undefined if the servers' errors say more than a guess would. */
+function guessWhySilent(
+  servers: readonly MemberSample[],
+  model: EnsembleModel,
+): string | undefined {
+  if (servers.every((server) => failsWith(server, 'timeout')))
+    return l10n.t('Possible causes: a paused process, or no free file descriptors.');
+  return model.counted === model.voters &&
+    servers.every((one) => one.isVoter && acceptsNothing(one))
+    ? l10n.t(
+        'The leader counts every voter as in sync, so suspect clientPort, clientPortAddress or a firewall.',
+      )
+    : undefined;
 }
 
 /** Judges whether the ensemble commits (a zxid advanced, or a check came back), and how fast. */

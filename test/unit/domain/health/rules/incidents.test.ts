@@ -67,7 +67,7 @@ describe('a recorded round of the fault campaign', () => {
     [19, 'whole, with leaderServes=no', 'ccccc', []],
     [4, 'one server restarted standalone', 'vuucc', ['error ensemble-split']],
     [43, 'one server joined another ensemble', 'vuucc', ['error ensemble-split']],
-    [16, 'one server out of file descriptors', 'cvuvc', ['warning quorum-at-risk']],
+    [16, 'one server out of file descriptors', 'cuuvc', ['warning quorum-at-risk']],
     [28, 'a lost transaction log, with only srvr', 'ccvcc', ['error data-differs']],
   ])('seed %i: %s', (seed, _, statuses, alarms) => {
     const report = checkServers(loadIncident(`campaign-${seed}`));

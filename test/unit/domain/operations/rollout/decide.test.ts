@@ -113,13 +113,7 @@ describe('the decision', () => {
       ['Server 1 has not caught up with the leader.'],
       true,
     ],
-    [
-      'is silent',
-      silent(1),
-      'unknown',
-      ['The state of server 1 is unknown.', containing('Reduced quorum'), 'refused'],
-      true,
-    ],
+    ['is silent', silent(1), 'unknown', ['The state of server 1 is unknown.', 'refused'], true],
     [
       'hides its list',
       withSession(server(1), { list: undefined }),

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { modelEnsemble } from '../../../../../../src/domain/health/monitoring/ensembleModel';
 import type { MemberSample } from '../../../../../../src/domain/health/monitoring/ensembleSample';
+import { decideRestart } from '../../../../../../src/domain/operations/rollout/decide';
 import { answered, electing, listOf } from '../../monitoring/samples';
 import {
   type Change,
@@ -78,7 +79,7 @@ describe('the claims', () => {
     [
       'a dead Keeper that the leader counts',
       (id) => (id === 2 ? { member: silent } : { ...keeper, values: { synced_followers: 2 } }),
-      ['cvuvc', 'warning quorum-at-risk'],
+      ['cuuvc', 'warning quorum-at-risk'],
     ],
     [
       'a member at an address that may not work from here',
@@ -129,21 +130,18 @@ describe('the claims', () => {
   });
 
   it.each([
-    ['certificate', false],
-    ['refused', false],
-    ['timeout', true],
-  ] as const)(
-    'show a listed server’s error (%s), and guess only at silence',
-    (failure, guesses) => {
-      const member = { ...silent, failure, reason: 'The error.' } as MemberSample;
-      const report = check(
-        observe((id) => (id === 2 ? { member } : { values: { synced_followers: 2 } })),
-      );
-      expect(report.findings).toMatchObject([{ evidence: 'The error.', servers: ['s2'] }]);
-      expect(report.findings[0]?.cause !== undefined).toBe(guesses);
-      expect(JSON.stringify(report)).not.toContain('connect string');
-    },
-  );
+    ['certificate', /^$/],
+    ['refused', /clientPortAddress/],
+    ['timeout', /paused/],
+  ] as const)('show a listed server’s error (%s), and a cause that fits it', (failure, cause) => {
+    const member = { ...silent, failure, reason: 'The error.' } as MemberSample;
+    const report = check(
+      observe((id) => (id === 2 ? { member } : { values: { synced_followers: 2 } })),
+    );
+    expect(report.findings).toMatchObject([{ evidence: 'The error.', servers: ['s2'] }]);
+    expect(report.findings[0]?.cause ?? '').toMatch(cause);
+    expect(JSON.stringify(report)).not.toContain('connect string');
+  });
 
   it.each([
     [300, 'A commit took 300 ms.', []],
@@ -212,6 +210,41 @@ describe('the claims', () => {
     });
   });
 
+  describe('with a client port that has gone out of reach', () => {
+    const lost = (id: number, failure: string): Change => ({
+      member: { ...down(id).member, failure, hasAnswered: true } as MemberSample,
+    });
+    const counting = (synced_followers: number): Change => ({ values: { synced_followers } });
+
+    it.each(['closedPort', 'connectTimeout'])('trust the leader’s count (%s)', (failure) => {
+      const samples = observe((id) => (id === 2 ? lost(2, failure) : counting(2)));
+      const { findings, claims } = check(samples);
+      expect(claims?.[1]?.evidence).toBe('3 of 3 voters. Failures that it survives: 1.');
+      expect(findings).toMatchObject([{ title: 'Clients get no answer from server 2' }]);
+      expect(findings[0]?.cause).toContain('clientPortAddress');
+      expect(decideRestart(samples).kind).toBe('unknown');
+      expect(decideRestart(samples, 's3').kind).toBe('unknown');
+    });
+
+    it('trust the count if another voter is really down', () => {
+      const script: Script = (id) => (id > 3 ? lost(id, 'closedPort') : counting(3));
+      const samples = observe(script, { members: 5 });
+      expect(check(samples).findings).toMatchObject([
+        {
+          title: 'Voters not serving: servers 4, 5',
+          evidence: 'Refused. Refused. Further failures that it survives: 1.',
+        },
+      ]);
+      expect(decideRestart(samples, 's3').kind).toBe('unsafe');
+    });
+
+    it('leave its vote unknown without a count, but still warn and refuse a restart', () => {
+      const samples = observe((id) => id === 2 && lost(2, 'closedPort'));
+      expect(judge(samples)).toEqual(['cuuvc', 'warning quorum-at-risk']);
+      expect(decideRestart(samples, 's3').kind).toBe('unsafe');
+    });
+  });
+
   it('report a frozen follower once, with the pause as the cause', () => {
     const { findings } = check(observe((id, index) => id === 2 && index > 0 && { member: silent }));
     expect(findings).toMatchObject([
@@ -268,7 +301,7 @@ describe('the claims', () => {
         members: [...sample.members, balancer(silent, true)],
       }));
       expect(check(samples).findings[0]?.title).toBe(
-        'Reduced quorum: 2 of 3 voters, without server 2',
+        'The quorum may be down to 2 of 3 voters, without server 2',
       );
     });
 

@@ -140,6 +140,7 @@ describe('"One ensemble"', () => {
 describe('"All members present"', () => {
   const three = 'confirmed: 3 of 3 voters. Failures that it survives: 1.';
   const reduced = 'violated: Reduced quorum: 2 of 3 voters';
+  const unseen = 'unknown: The quorum may be down to 2 of 3 voters';
   const observed = 'confirmed: 3 of 3 voters, and every observer. Failures that it survives: 1.';
   const votes = (rule: MemberList['votes']) => ({ members: { ...listOf(1, 2, 3), votes: rule } });
   judges('all-present', [
@@ -147,7 +148,16 @@ describe('"All members present"', () => {
     ['no leader', leaderless, NO_LEADER],
     ['an election', (id, at) => at === 4 && leaderless(id, at), 'violated: Electing a leader.'],
     ['a standalone server', all(standalone), 'confirmed: A single standalone server.', ALONE],
-    ['a voter that is down', only(2, down(2)), `${reduced}, without server 2.`],
+    [
+      'a voter that is silent',
+      only(2, down(2)),
+      `${unseen}, without server 2. Resolve that first.`,
+    ],
+    [
+      'a voter that is down',
+      (id) => (id === 2 ? down(2) : counting(1)),
+      `${reduced}, without server 2.`,
+    ],
     [
       'a voter outside the quorum',
       only(2, { member: electing('s2') }),
@@ -162,7 +172,7 @@ describe('"All members present"', () => {
     [
       'a dead address that may be the missing voter',
       only(2, { member: { ...silent, id: undefined, isVoter: undefined } }),
-      `${reduced}, without s2.`,
+      `${unseen}, without s2. Resolve that first.`,
     ],
     [
       'a voter that the leader still counts',

@@ -84,7 +84,7 @@ describe('the finding about missing members', () => {
       {},
       {
         claim: 'all-present',
-        shortTitle: 'Server 2 is out',
+        shortTitle: 'Server 2 is not serving',
         evidence:
           'Refused. Unless only the client port is affected, one more failure stops the ensemble, so don’t restart a working voter.',
         steps: [
@@ -107,7 +107,7 @@ describe('the finding about missing members', () => {
       (id) => (id === 2 ? down(2) : id === 3 && outside(3)),
       { members: 5 },
       {
-        shortTitle: '2 voters are out',
+        shortTitle: '2 voters are not serving',
         steps: starting('Start server 2', 'Compare the servers’', 'Read the log of servers 2, 3'),
       },
     ],
