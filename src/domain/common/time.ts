@@ -35,16 +35,13 @@ export function formatTime(ms: number, now?: number): string {
 
 /**
  * Formats how long ago a time was, such as `5 minutes ago`. Falls back to `formatTime` after 30
- * days, and for a time more than a minute ahead, which means that the clocks disagree.
+ * days, and for less than a minute: views are redrawn too rarely for "now" or a count of seconds.
  */
 export function formatAge(ms: number, now: number, locale: string): string {
   const age = now - ms;
-  if (!(age > -MINUTE_MS && age < 30 * DAY_MS)) return formatTime(ms, now);
   const largest = UNITS.find((unit) => age >= unit.ms && unit.ms >= MINUTE_MS);
-  const format = new Intl.RelativeTimeFormat(locale, { numeric: largest ? 'always' : 'auto' });
-  return largest
-    ? format.format(-Math.floor(age / largest.ms), largest.unit)
-    : format.format(0, 'second');
+  if (!largest || age >= 30 * DAY_MS) return formatTime(ms, now);
+  return new Intl.RelativeTimeFormat(locale).format(-Math.floor(age / largest.ms), largest.unit);
 }
 
 /**

@@ -10,8 +10,8 @@ import { connect, disconnect, isSelected, local, type Scene } from '../support/s
 import type { Workbench } from '../support/workbench';
 
 const RESTORE = 'Restore Previous State…';
-/** The age and the time of day in a row. */
-const WHEN = String.raw`(now|.* ago) \([\d :-]+\)`;
+/** The time of day in a row, which follows the age after a minute. */
+const WHEN = String.raw`(\d[\d :-]+|.* ago \([\d :-]+\))`;
 
 /** The History view and past states. Uses the connection *Local*, or adds it if it is missing. */
 export const history = (scene: () => Scene) =>

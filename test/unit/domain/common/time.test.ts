@@ -12,8 +12,10 @@ it('formats local times and omits the date for today', () => {
 });
 
 it.each([
-  [5_000, 'now'],
-  [-5_000, 'now'],
+  [0, '21:00:00'],
+  [59_000, '20:59:01'],
+  [-5_000, '21:00:05'],
+  [60_000, '1 minute ago'],
   [330_000, '5 minutes ago'],
   [86_400_000, '1 day ago'],
   [-3_600_000, '22:00:00'],
