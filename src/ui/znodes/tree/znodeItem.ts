@@ -1,7 +1,5 @@
 import * as vscode from 'vscode';
 import * as l10n from '../../../base/l10n';
-import { bytes, formatCount } from '../../../domain/common/numbers';
-import type { Mark } from '../../../domain/findings/marks';
 import { contextValue } from '../../../domain/znodes/contextValue';
 import { readableName, shorten } from '../../../domain/znodes/displayName';
 import { parseSequence } from '../../../domain/znodes/names';
@@ -10,13 +8,11 @@ import { isEphemeral, type ZnodeStat } from '../../../domain/znodes/stat';
 import { getZnodeOpenArgs, znodeUri } from '../../shared/znodes/uri';
 import { describeBranch, type BranchState } from './branch';
 import { idOf, profileOf, type ZnodeNode } from './nodes';
-import type { RowDetail } from './rowDetails';
+import { listRowPhrases, type RowFacts } from './znodeDescription';
 
 const LABEL_LENGTH = 200;
 
-export interface ZnodeRow extends BranchState {
-  /** Undefined until it is loaded. */
-  readonly stat: ZnodeStat | undefined;
+export interface ZnodeRow extends RowFacts, BranchState {
   /** Whether it is drawn without an arrow while it has no stat. */
   readonly isPresumedLeaf: boolean;
   /** Whether the connection currently allows writes. */
@@ -24,10 +20,6 @@ export interface ZnodeRow extends BranchState {
   readonly isBookmarked: boolean;
   /** Whether it starts expanded. After that, VS Code tracks the state. */
   readonly isExpanded: boolean;
-  /** The id of our own session, used to recognize the ephemeral znodes that we own. */
-  readonly sessionId: bigint | undefined;
-  readonly mark: Mark | undefined;
-  readonly detail: RowDetail | undefined;
   /** Whether its children are servers, which a hash ring can show. */
   readonly hasServers: boolean;
   /** Whether it keeps being redrawn. It then has no buttons, since they would lose clicks. */
@@ -44,9 +36,7 @@ export function renderZnode(node: ZnodeNode, row: ZnodeRow): vscode.TreeItem {
   const item = new vscode.TreeItem(label, state);
   item.id = idOf(node);
   item.resourceUri = znodeUri(node.connectionId, node.path);
-  // A row that reports a problem itself says more than a finding's short title.
-  const problem = row.detail?.status === 'problem' ? undefined : row.mark?.own?.shortTitle;
-  item.description = [problem ?? [], describeStat(row), describeBranch(row)].flat().join(' · ');
+  item.description = [...listRowPhrases(row), ...describeBranch(row)].join(' · ');
   item.iconPath = getIcon(name, row, isLeaf);
   item.contextValue = contextValue('znode', {
     ephemeral: stat !== undefined && isEphemeral(stat),
@@ -74,23 +64,6 @@ export function renderZnode(node: ZnodeNode, row: ZnodeRow): vscode.TreeItem {
  */
 export function expandsOnClick(stat: ZnodeStat | undefined): boolean {
   return stat?.numChildren !== 0 && !stat?.dataLength;
-}
-
-function describeStat({ stat, sessionId, detail }: ZnodeRow): string[] {
-  if (detail?.summary !== undefined) return [detail.summary];
-  const parts: string[] = [];
-  // The parentheses keep a count from merging with a numeric name or passing for a value.
-  if (stat?.numChildren) parts.push(`(${formatCount(stat.numChildren)})`);
-  if (!stat) return parts;
-  if (stat.dataLength > 0) parts.push(detail?.value ?? bytes(stat.dataLength));
-  if (isEphemeral(stat)) {
-    parts.push(
-      stat.ephemeralOwner === sessionId
-        ? l10n.t('owned by this window until it disconnects')
-        : l10n.t('ephemeral'),
-    );
-  }
-  return parts;
 }
 
 function getIcon(

@@ -1,0 +1,43 @@
+import * as l10n from '../../../base/l10n';
+import { bytes, formatCount } from '../../../domain/common/numbers';
+import type { Mark } from '../../../domain/findings/marks';
+import { isEphemeral, type ZnodeStat } from '../../../domain/znodes/stat';
+import type { RowDetail } from './rowDetails';
+
+/** What is known about the znode of a row. */
+export interface RowFacts {
+  /** Undefined until it is loaded. */
+  readonly stat: ZnodeStat | undefined;
+  /** The id of our own session, used to recognize the ephemeral znodes that we own. */
+  readonly sessionId: bigint | undefined;
+  readonly mark: Mark | undefined;
+  readonly detail: RowDetail | undefined;
+}
+
+/** Lists the phrases after a znode's name, most important first, since a side bar cuts off the rest. */
+export function listRowPhrases(row: RowFacts): string[] {
+  const { detail, mark } = row;
+  // A row that reports a problem itself says more than a finding's short title.
+  const finding = detail?.status === 'problem' ? undefined : mark?.own;
+  const problem = finding?.shortTitle ?? [];
+  // The icon already warns, so only an error may push aside facts such as a lock's holder.
+  const isAfter = detail?.summary !== undefined && finding?.severity !== 'error';
+  return (isAfter ? [describeStat(row), problem] : [problem, describeStat(row)]).flat();
+}
+
+function describeStat({ stat, sessionId, detail }: RowFacts): string[] {
+  if (detail?.summary !== undefined) return [detail.summary];
+  const parts: string[] = [];
+  // The parentheses keep a count from merging with a numeric name or passing for a value.
+  if (stat?.numChildren) parts.push(`(${formatCount(stat.numChildren)})`);
+  if (!stat) return parts;
+  if (stat.dataLength > 0) parts.push(detail?.value ?? bytes(stat.dataLength));
+  if (isEphemeral(stat)) {
+    parts.push(
+      stat.ephemeralOwner === sessionId
+        ? l10n.t('owned by this window until it disconnects')
+        : l10n.t('ephemeral'),
+    );
+  }
+  return parts;
+}
