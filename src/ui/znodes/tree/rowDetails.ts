@@ -16,6 +16,7 @@ import {
   type ValueAccess,
 } from '../../../domain/znodes/values/shortValue';
 import type { LiveRow } from '../../../services/health/check/liveApplications';
+import { mayReadValue } from '../../../services/znodes/feed/znodeLabels';
 import type { ZkReader } from '../../../zk/api/client';
 import { ZkError } from '../../../zk/api/errors';
 import { aclRevision, PublicValue } from '../../../zk/cache/publicValue';
@@ -185,7 +186,8 @@ export class RowDetails {
     try {
       const data = wanted && (await row.value.read(stat));
       row.detail =
-        data && (wanted === 'address' ? this.describeInstance(name, data) : describeValue(data));
+        data &&
+        (wanted === 'address' ? this.describeInstance(name, stat, data) : describeValue(data));
       row.revision = revision;
     } catch (error) {
       // The row falls back to its size. Any failure but a denial is retried on the next load.
@@ -199,15 +201,17 @@ export class RowDetails {
     const { dataLength } = stat;
     const access = this.sources.access();
     if (access === 'none' || dataLength === 0 || parseUrlName(name)) return undefined;
-    const isSecret = isSecretName(this.sources.chroot + childPath(this.path, name));
+    const path = childPath(this.path, name);
+    const isSecret = isSecretName(this.sources.chroot + path);
     const isInstance = ADDRESS_IN_VALUE.has(this.kind);
-    const isRegistry = isRingPath(this.path);
+    const isRegistered = isRingPath(this.path) && mayReadValue(path, stat, this.sources);
     // A service may well be called `auth`, and its address is no secret.
     const mayBeCurator =
-      (UUID.test(name) || (isRegistry && isEphemeral(stat))) &&
+      (UUID.test(name) || isRegistered) &&
       dataLength > MAX_SHORT_BYTES &&
       (this.kind === 'curator' || !isSecret) &&
-      (this.hasInstances || this.misses < MAX_MISSES);
+      // A service's settings must not use up the tries for its live instances.
+      (this.hasInstances || this.misses < MAX_MISSES || (isRegistered && isEphemeral(stat)));
     if (isInstance || mayBeCurator) {
       return dataLength <= MAX_REGISTRATION_BYTES ? 'address' : undefined;
     }
@@ -216,12 +220,14 @@ export class RowDetails {
     return isShown && dataLength <= MAX_SHORT_BYTES ? 'value' : undefined;
   }
 
-  private describeInstance(name: string, data: Uint8Array): RowDetail | undefined {
+  private describeInstance(name: string, stat: ZnodeStat, data: Uint8Array): RowDetail | undefined {
     const children = [{ name, data }];
     const kind = ADDRESS_IN_VALUE.has(this.kind) ? this.kind : undefined;
     const format = kind ?? detectMembership(this.path, children);
     const [member] = format ? parseMembers(format, { path: this.path, children }).members : [];
-    if (!member) {
+    // A persistent znode with an address is more likely a setting, unless its format says otherwise.
+    const isSetting = format === 'json' && !isEphemeral(stat) && !UUID.test(name);
+    if (!member || isSetting) {
       this.misses++;
       return undefined;
     }

@@ -23,7 +23,9 @@ async function setup(
   const peekStat = (at: ZPath) => {
     const { length } = values[baseName(at)] ?? '';
     const aversion = Number(acls.has(baseName(at)));
-    return { czxid: 1n, mzxid: BigInt(length), dataLength: length, aversion } as ZnodeStat;
+    const ephemeralOwner = baseName(at).startsWith('persistent') ? 0n : 1n;
+    const mzxid = BigInt(length);
+    return { czxid: 1n, mzxid, dataLength: length, aversion, ephemeralOwner } as ZnodeStat;
   };
   const client = {
     getAcl: (at: ZPath) => {
@@ -93,6 +95,28 @@ it('reads addresses but no other values on production, and nothing if turned off
   expect(details.hasServers).toBe(true);
   expect(requests).toEqual([`acl ${UUID}`, `data ${UUID}`]);
   expect((await setup('/registry/orders', values, 'none')).requests).toEqual([]);
+});
+
+it('shows the address of a persistent instance, but not that in a setting', async () => {
+  const values = {
+    'persistent-1': JSON.stringify({ ...INSTANCE, serviceType: 'STATIC' }),
+    'persistent-db': JSON.stringify({ host: 'db-1', port: 5432, note: 'x'.repeat(64) }),
+  };
+  const { details } = await setup('/services/orders', values);
+  expect(details.get('persistent-1')).toEqual({ summary: '10.0.2.10:80' });
+  expect(details.get('persistent-db')).toBeUndefined();
+  expect((await setup('/services/orders', values, 'addresses')).requests).toEqual([]);
+});
+
+it('finds an ephemeral instance after many settings, without reading them all', async () => {
+  const settings = Array.from({ length: 50 }, (_, i) => [`persistent-${i}`, 'x'.repeat(100)]);
+  const values = Object.fromEntries([...settings, ['z', JSON.stringify(INSTANCE)]]) as Record<
+    string,
+    string
+  >;
+  const { details, requests } = await setup('/services/orders', values);
+  expect(details.get('z')).toEqual({ summary: '10.0.2.10:80' });
+  expect(requests.filter((request) => request.startsWith('data')).length).toBeLessThan(15);
 });
 
 it('keeps the id of a Kafka broker and adds its address', async () => {
