@@ -29,8 +29,8 @@ it('offers the other commands in a context menu, which the keyboard can open', (
     ...[Commands.showText, Commands.ringShowPage, PlanCommands.showPage],
     // VS Code's *Show Output Channels…*
     Commands.showWrites,
-    // *Refresh* in the palette, and an empty text in *Filter Children…*
-    ...[Commands.treeRefresh, Commands.treeClearFilter],
+    // *Show History* in a row's menu, and an empty text in *Filter Children…*
+    ...[Commands.historyShowSelected, Commands.treeClearFilter],
     // A button on the Plan and Health pages
     PlanCommands.loadTest,
   ];

@@ -56,8 +56,6 @@ export const history = (scene: () => Scene) =>
     };
     const showHistory = async (...path: string[]): Promise<void> => {
       await tree.click('Local', ...path);
-      // During a refresh, a title button gets no focused row.
-      await tree.settled();
       await tree.titleAction('Show History');
     };
     const filter = async (text: string): Promise<void> => {
@@ -103,6 +101,21 @@ export const history = (scene: () => Scene) =>
       await workbench.inlineAction(row('30 → 45'), RESTORE);
       await workbench.page.getByRole('button', { name: 'Restore Contents' }).click();
       await expect.poll(value('/shop/timeout')).toBe('30');
+      await workbench.closeEditors();
+    });
+
+    it('opens for the selected row, although an arrow has moved the focus to another', async () => {
+      await tree.collapse('Local', 'zookeeper');
+      await tree.expand('Local', 'shop');
+      await tree.click('Local', 'shop', 'timeout');
+      await workbench.editor('timeout').waitFor();
+      await workbench.contextMenu(await tree.rowByPath('Local', 'shop'), 'Show History');
+      await view.root.getByText('/shop on Local').waitFor();
+      await tree.clickArrow('Local', 'zookeeper');
+      await tree.rowByPath('Local', 'zookeeper', 'quota');
+      await tree.titleAction('Show History');
+      await view.root.getByText('/shop/timeout on Local').waitFor();
+      await tree.collapse('Local', 'zookeeper');
       await workbench.closeEditors();
     });
 

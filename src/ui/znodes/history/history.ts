@@ -355,7 +355,7 @@ export class History extends DisposableOwner {
     };
   }
 
-  /** The button in the tree's title bar takes the focused row, which is often too narrow a scope. */
+  /** The button in the tree's title bar takes the selected row, which is often too narrow a scope. */
   private createRootRow(): ActionRow<Scope> {
     return {
       kind: 'action',

@@ -166,9 +166,14 @@ export function registerTreeCommands(
     };
 
   return registerCommands(log, {
-    [Commands.treeRefresh]: refresh,
-    // VS Code passes the focused item to view title actions, but this one applies to all items.
+    // VS Code passes the focused item to title buttons, just as a menu passes the clicked one. These
+    // two ignore it, because a click on an arrow moves the focus, but not the highlight.
     [Commands.treeRefreshAll]: () => refresh(undefined),
+    [Commands.historyShowSelected]: async () =>
+      vscode.commands.executeCommand(
+        Commands.historyShow,
+        findBranchNode(await view.readSelected()),
+      ),
     [Commands.treeOpenItem]: activateItem,
     [Commands.treeFilter]: filter,
     [Commands.treeClearFilter]: clearFilter,

@@ -96,6 +96,12 @@ export class ConnectionsView extends DisposableOwner {
     return this.selection[0];
   }
 
+  /** Like `selected`, but waits out a refresh, during which VS Code reports no selection. */
+  async readSelected(): Promise<TreeNode | undefined> {
+    if (!this.selected) await this.tryReveal(NO_ITEM, EXPAND);
+    return this.selected;
+  }
+
   /** The selected connections and znodes while the view is visible. The focused item may differ. */
   get selectedLocations(): ZnodeLocation[] {
     return this.view.visible ? this.selection.flatMap((node) => toZnodeLocation(node) ?? []) : [];

@@ -14,7 +14,8 @@ it.each([
   [Commands.treeFilter, 'focused'],
   [Commands.treeClearFilter, 'unknown'],
   [Commands.connectionDisconnect, 'unknown'],
-  [Commands.historyShow, 'none'],
+  [Commands.historyShow, 'focused'],
+  [Commands.treeRefreshAll, 'none'],
   [Commands.historyRestore, 'none'],
 ])('takes the dropped row of %s to be: %s', (command, row) => {
   expect(findDroppedRow(contributes.menus, command)).toBe(row);
