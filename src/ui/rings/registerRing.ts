@@ -43,8 +43,12 @@ export function registerRing(services: Services): vscode.Disposable {
   const commands = registerCommands(log, {
     [Commands.ringShow]: show,
     [Commands.ringOpen]: ask,
-    [Commands.ringShowPage]: (uri) =>
-      vscode.commands.executeCommand('vscode.openWith', uri, RING_EDITOR),
+    // The button of a ring file or a row. A row's menu has its own command, so that a row that VS Code
+    // drops can be recovered there (see `droppedRows.ts`).
+    [Commands.ringShowPage]: (target) =>
+      target instanceof vscode.Uri
+        ? vscode.commands.executeCommand('vscode.openWith', target, RING_EDITOR)
+        : show(target),
   });
   return vscode.Disposable.from(
     commands,

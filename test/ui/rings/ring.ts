@@ -257,7 +257,10 @@ export const rings = (scene: () => Scene) =>
       await expect.poll(names).toHaveLength(4);
       await workbench.page.getByRole('button', { name: 'Show as Text' }).click();
       await expect.poll(() => workbench.editorText()).toContain('"note": "kept"');
-      await workbench.page.getByRole('button', { name: 'Show as Ring' }).click();
+      await workbench.page
+        .locator('.editor-actions')
+        .getByRole('button', { name: 'Show Hash Ring' })
+        .click();
       await expect.poll(names).toHaveLength(4);
       const broken = '{ "members": { "servers": [';
       await writeFile(file(TEXTBOOK), broken);

@@ -12,6 +12,8 @@ it.each([
   [Commands.subtreeImport, 'focused'],
   [Commands.znodeCreate, 'focused'],
   [Commands.treeFilter, 'focused'],
+  [Commands.ringShow, 'focused'],
+  [Commands.ringShowPage, 'unknown'],
   [Commands.treeClearFilter, 'unknown'],
   [Commands.connectionDisconnect, 'unknown'],
   [Commands.historyShow, 'focused'],
