@@ -124,12 +124,18 @@ export function formatSummary(
     ...formatClaims(open.filter((claim) => !verdict.endsWith(claim.evidence))),
   ]);
   const minor = findings.filter(({ severity, title }) => severity === 'info' && title !== verdict);
-  const gaps = notChecked.filter(({ isEssential }) => !isEssential);
+  // Several checks run into the same znode, but it is named only once.
+  const named = new Set(notChecked.flatMap((gap) => (gap.isEssential ? (gap.paths ?? []) : [])));
+  const skipped = notChecked.filter(({ paths = [] }) => {
+    const isNew = paths.some((path) => !named.has(path));
+    for (const path of paths) named.add(path);
+    return isNew;
+  });
   const notes = [
     ...minor.filter(({ isAdvice }) => isAdvice).map(formatTitle),
     ...remarks,
     // The verdict says nothing about the znodes that were skipped.
-    ...new Set(gaps.filter(({ paths }) => paths?.length).map(({ reason }) => reason)),
+    ...new Set(skipped.map(({ reason }) => reason)),
     ...minor.filter(({ isAdvice }) => !isAdvice).map(formatTitle),
   ];
   const more = notes.length - MAX_NOTES;

@@ -56,6 +56,25 @@ describe('reports as text', () => {
     expect(xml).toContain('<error message="Quorum: ');
   });
 
+  it.each([false, true])('names an unreadable znode once (essential: %s)', (isEssential) => {
+    const unread = (reason: string, path: string): NotChecked => ({
+      ...gap('Znodes'),
+      ...{ setting: undefined, reason, paths: [path as ZPath] },
+    });
+    const text = formatSummary(
+      'prod',
+      report(
+        [FINDING],
+        [
+          unread('This connection may not read /secret.', '/secret'),
+          { ...unread('/secret could not be read.', '/secret'), isEssential },
+          unread('/other is not JSON.', '/other'),
+        ],
+      ),
+    );
+    expect(text.match(/\/secret|\/other/g)).toEqual(['/secret', '/other']);
+  });
+
   it("keeps a server's reply from starting a line", () => {
     const hostile = { ...gap('Disks'), reason: 'mntr failed:\n      rm -rf data' };
     expect(formatReport('prod', report([], [hostile]))).not.toMatch(/^ *rm/m);
