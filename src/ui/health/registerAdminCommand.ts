@@ -27,7 +27,7 @@ export function registerAdminCommand(services: Services): Disposable {
     if (!session) return;
     const adminPort = connections.find(session.id)?.adminPort;
     const title = l10n.t('Run Admin Command');
-    const server = hostOf(target?.address) ?? (await chooseServer(session, ui, title));
+    const server = hostOf(target?.address) ?? (await chooseServer(services, session, title));
     const { serverQueries } = await import('./adminQueries');
     const question = await ui.pick({
       title,

@@ -84,6 +84,12 @@ export const ensembles = (scene: () => Scene) =>
       await server(2).waitFor();
     });
 
+    longIt('asks for the server of an admin command by its ID and role', async () => {
+      await workbench.contextMenu(workbench.row('Local'), 'Manage Servers', 'Run Admin Command…');
+      await workbench.page.getByRole('option', { name: /Server \d.* · leader/ }).waitFor();
+      await workbench.page.keyboard.press('Escape');
+    });
+
     it('lists the sessions and their ephemeral znodes on demand, by keyboard', async () => {
       const { keyboard } = workbench.page;
       const id = BigInt.asUintN(64, await kazoo.sessionId()).toString(16);

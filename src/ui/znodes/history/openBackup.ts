@@ -8,9 +8,9 @@ import { saveSnapshot } from '../../../zk/admin/adminSnapshot';
 import { formatHost } from '../../../zk/api/connectString';
 import { ServerCommandError } from '../../../zk/api/serverCommandError';
 import type { Session } from '../../../zk/sessions';
-import { chooseServer } from '../../shared/prompts/chooseServer';
+import { chooseServer, type ServerChoices } from '../../shared/prompts/chooseServer';
 import { withProgressNotification } from '../../shared/prompts/progress';
-import { Canceled, type Prompter } from '../../shared/prompts/prompter';
+import { Canceled } from '../../shared/prompts/prompter';
 import type { Services } from '../../shared/services';
 import { chooseFolder } from './chooseFolder';
 import type { DataFolders } from './dataFolders';
@@ -22,8 +22,9 @@ import type { DataFolders } from './dataFolders';
 export async function openBackup(
   folders: DataFolders,
   connectionId: string | undefined,
-  { sessions, connections, ui }: Pick<Services, 'sessions' | 'connections' | 'ui'>,
+  services: Pick<Services, 'sessions' | 'connections'> & ServerChoices,
 ): Promise<void> {
+  const { sessions, connections, ui } = services;
   const snapshots = sessions.all().flatMap((session) => {
     const { origin, name = session.id } = connections.find(session.id) ?? {};
     // An in-memory server has no AdminServer: whatever listens on that port is another server.
@@ -47,7 +48,7 @@ export async function openBackup(
     ],
   });
   if (session)
-    return openServerSnapshot(session, folders, ui, connections.find(session.id)?.adminPort);
+    return openServerSnapshot(session, folders, services, connections.find(session.id)?.adminPort);
   return folders.open((await chooseFolder()).fsPath);
 }
 
@@ -55,10 +56,11 @@ export async function openBackup(
 async function openServerSnapshot(
   session: Session,
   folders: DataFolders,
-  ui: Prompter,
+  services: ServerChoices,
   port = DEFAULT_ADMIN_PORT,
 ): Promise<void> {
-  const { host } = await chooseServer(session, ui, l10n.t('Open Backup'));
+  const { ui } = services;
+  const { host } = await chooseServer(services, session, l10n.t('Open Backup'));
   const server = { host, port };
   const address = formatHost(server);
   const agreed = await ui.confirm({
