@@ -4,6 +4,7 @@ import { groupBy } from '../../src/domain/common/groupBy';
 import { sentences } from '../../src/domain/common/joinText';
 import type { Finding, RemedyStep } from '../../src/domain/findings/finding';
 import { describeSeverity } from '../../src/domain/findings/reportText';
+import { describeAffected } from '../../src/domain/health/monitoring/serverNames';
 import { displayName } from '../../src/domain/znodes/displayName';
 import { readablePath } from '../../src/domain/znodes/displayName';
 import { Button, Disclosure, FindingList, FindingRow } from '../shared/components';
@@ -44,12 +45,13 @@ export function Findings() {
 function Row({ group, hasLead }: { readonly group: Group; readonly hasLead: boolean }) {
   const [first] = group;
   const { rule, severity, title, evidence, chart, operation } = first;
-  const { shownCharts, openSection } = useHealth();
+  const { shownCharts, openSection, status } = useHealth();
   const hasOneEvidence = group.every((finding) => finding.evidence === evidence);
   const hasOneCause = group.every((finding) => finding.cause === first.cause);
   const cause = hasOneCause ? (first.cause ?? '') : '';
   // The evidence would mostly repeat the title.
   const [lead = ''] = hasLead ? cause.split(/(?<=\.) |(?<=。)/) : [];
+  const addresses = group.flatMap(({ servers = [] }) => servers);
   const isShared = ({ text, command }: RemedyStep): boolean =>
     group.every(({ remedy }) => remedy.some((at) => at.text === text && at.command === command));
   return (
@@ -59,7 +61,7 @@ function Row({ group, hasLead }: { readonly group: Group; readonly hasLead: bool
       tone={severity}
       severity={describeSeverity(first)}
       title={title}
-      detail={lead}
+      detail={sentences(describeAffected(title, addresses, status.members), lead)}
       count={group.length}
       action={<NextStep {...first} />}
     >

@@ -48,11 +48,12 @@ export const nameMember = ({ id, address }: MemberSample): string =>
 export function listMembers({ sample, window }: Reading): MemberRow[] {
   const lags = computeLags(sample, window?.writes);
   return sample.members.map((member) => {
-    const { address } = member;
+    const { id, address } = member;
     const { zxid = -1n, version = '', uptimeMs } = sampleOf(member) ?? {};
     const lag = lags.get(address);
     const behind = lag ? l10n.t('{0} behind', formatCount(lag)) : '';
     return {
+      id,
       address,
       name: [nameMember(member), member.id ? displayName(address, MAX_LABEL) : ''],
       role: describeRole(roleOf(member)),

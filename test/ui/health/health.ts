@@ -235,7 +235,9 @@ export const healthPage = (scene: () => HealthScene) =>
 
     longIt('names a lost quorum on a page that is opened afterward', async () => {
       await (await scene().ensemble.leader()).kill();
-      await finding('quorum-lost').waitFor();
+      await finding('quorum-lost')
+        .getByText(/Affected: servers \d, \d\./)
+        .waitFor();
       await workbench.closeEditors();
       await workbench.contextMenu(workbench.row('Local'), 'Show Health');
       await expect.poll(() => text('h1')).toMatch(/^Local: No quorum/);

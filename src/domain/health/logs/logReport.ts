@@ -92,13 +92,34 @@ export function reportLogs(scanned: readonly ScannedLog[], live?: LiveReport): R
   if (live) {
     const passed =
       logs.length > 0 && isConfirmed(live) ? [{ system: SYSTEM, rule: 'messages' }] : [];
-    return mergeReports({ ...live.report, findings: explained }, { findings, notChecked, passed });
+    const report = mergeReports(
+      { ...live.report, findings: explained },
+      { findings, notChecked, passed },
+    );
+    return logs.some(({ markers }) => markers.server) ? withoutLogSteps(report) : report;
   }
   if (findings.every(({ severity }) => severity === 'info')) {
     const reason = l10n.t('A log can’t show whether a server works now.');
     notChecked.push(...logs.map(({ file }) => toGap(file, reason)));
   }
   return mergeReports({ findings, notChecked, passed: [] });
+}
+
+/** Removes the steps that ask for the servers' logs. If that leaves none, it says where else to look. */
+function withoutLogSteps(report: Report): Report {
+  const text = l10n.t('The logs show no cause. Check the servers’ memory, disks and network.');
+  const findings = report.findings.map((finding) => {
+    const steps = finding.remedy.filter(({ asksForLog }) => !asksForLog);
+    return { ...finding, remedy: steps.length === 0 && finding.remedy[0] ? [{ text }] : steps };
+  });
+  const claims = report.claims?.map((claim) =>
+    claim.asksForLog ? { ...claim, nextStep: text, asksForLog: false } : claim,
+  );
+  const notChecked = report.notChecked.map((gap) => {
+    const claim = report.claims?.find(({ title }) => gap.isClaim && title === gap.subject);
+    return claim?.asksForLog ? { ...gap, reason: sentences(claim.evidence, text) } : gap;
+  });
+  return { ...report, findings, claims, notChecked };
 }
 
 const withLog = (group: EntryGroup | undefined, log: ProgramLog): Sighting[] =>

@@ -1,17 +1,19 @@
 import * as l10n from '../../../base/l10n';
 import { commaList } from '../../common/joinText';
+import { capitalize } from '../../common/language';
 import { displayName } from '../../znodes/displayName';
 import type { Member } from './ensembleSample';
+
+type Named = Pick<Member, 'id' | 'address'>;
 
 /**
  * Returns what follows "server" in a sentence: its ID, or its address if it has none. A standalone
  * server has none, although ZooKeeper reports it as 0.
  */
-export const labelOf = ({ id, address }: Pick<Member, 'id' | 'address'>): string =>
-  id ? `${id}` : displayName(address);
+export const labelOf = ({ id, address }: Named): string => (id ? `${id}` : displayName(address));
 
 /** Names servers within a sentence: `server 3`, `servers 1, 2`, or by address if they have no ID. */
-export function nameServers(members: readonly Member[]): string {
+export function nameServers(members: readonly Named[]): string {
   const ids = members.flatMap(({ id }) => (id !== undefined && id > 0 ? [id] : []));
   if (ids.length < members.length) return listAddresses(members);
   return ids.length === 1
@@ -20,8 +22,23 @@ export function nameServers(members: readonly Member[]): string {
 }
 
 /** Lists the servers' addresses, escaped for display. */
-export const listAddresses = (members: readonly Member[]): string =>
+export const listAddresses = (members: readonly Named[]): string =>
   commaList(members.map(({ address }) => displayName(address)));
 
 export const memberAddresses = (members: readonly Member[]): string[] =>
   members.map(({ address }) => address);
+
+/** Names the servers at these addresses, unless the title does, or they are all of the members. */
+export function describeAffected(
+  title: string,
+  addresses: readonly string[],
+  members: readonly Named[],
+): string | undefined {
+  const affected = members.filter(({ address }) => addresses.includes(address));
+  if (affected.length === 0 || affected.length === members.length) return undefined;
+  const names = nameServers(affected);
+  const isNamed = [names, capitalize(names), listAddresses(affected)].some((one) =>
+    title.includes(one),
+  );
+  return isNamed ? undefined : l10n.t('Affected: {0}.', names);
+}

@@ -42,7 +42,9 @@ export function explainFailures(
   evidence = listErrors(servers),
 ): Judgment {
   const steps = adviseOn(servers);
-  const nextStep = sentences(steps.map(({ text }) => text));
+  // Advice comes first. The logs are asked for only if there is none.
+  const shown = steps.filter(({ asksForLog }, index) => !asksForLog || index === 0);
+  const nextStep = sentences(shown.map(({ text }) => text));
   return {
     status: 'unknown',
     evidence,

@@ -78,8 +78,10 @@ function describeSplit(gravest: Disagreement, all: readonly Disagreement[]): Rul
   const evidence = all.flatMap(({ kind, sides }) => sides.map((side) => describeSide(kind, side)));
   const shared = { evidence: sentences(evidence), servers: memberAddresses(gravest.sides.flat()) };
   if (gravest.kind === 'lists') {
+    const [, ...odd] = gravest.sides.toSorted((a, b) => b.length - a.length);
     return {
       ...shared,
+      servers: memberAddresses(odd.flat()),
       severity: 'warning',
       title: l10n.t('The servers have different member lists'),
       shortTitle: l10n.t('Member lists differ'),

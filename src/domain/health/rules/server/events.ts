@@ -186,7 +186,11 @@ export function recentlyStarted(observations: ServerObservations): RuleOutcome[]
       ),
     ),
     shortTitle: l10n.t('Recently started'),
-    remedy: [l10n.t('If this was unplanned, read the log of {0}.', nameServers(suspects))],
+    remedy: [
+      failed.length > 0
+        ? readLogStep(failed)
+        : l10n.t('If this was unplanned, read the log of {0}.', nameServers(recent)),
+    ],
   };
   return [finding, ...gaps];
 }

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
+import { chooseNextStep } from '../../../../../src/domain/findings/answer';
 import type { Finding, HealthClaim, Report } from '../../../../../src/domain/findings/finding';
 import { verdictOf } from '../../../../../src/domain/findings/report';
 import { quoteLine } from '../../../../../src/domain/health/logs/logLine';
@@ -269,9 +270,22 @@ describe('with a connection', () => {
     expect([finding?.title, finding?.cause, finding?.remedy]).toEqual([
       'Down',
       undefined,
-      down.remedy,
+      [{ text: 'Wait.' }],
     ]);
     expect(finding?.quotes?.[0]?.text).toContain('Failed connect');
+  });
+
+  it('never asks for the logs that it has read', () => {
+    const quiet = scan(serverLog(...run(600)));
+    const findings = [{ ...down, remedy: down.remedy.slice(0, 1) }];
+    const claim = { id: 'serving', title: '', evidence: '', status: 'unknown' } as const;
+    const claims = [{ ...claim, nextStep: 'Read the log.', asksForLog: true }];
+    for (const some of [findings, []]) {
+      const live = { report: { findings: some, claims, notChecked: [], passed: [] }, now: NOW };
+      const report = reportLogs([quiet], live);
+      expect(JSON.stringify(report)).not.toContain('Read the log');
+      expect(chooseNextStep(report)?.text).toMatch(/^The logs show no cause/);
+    }
   });
 
   it('blames jute.maxbuffer when a follower can’t read the leader’s packet', () => {
@@ -304,7 +318,7 @@ describe('with a connection', () => {
 
   it('does not blame what a working server logged minutes ago', () => {
     const text = serverLog(...run(900), '600 WARN Got unrecognized protocol version 7');
-    expect(check(text, [down]).findings[0]).toEqual(down);
+    expect(check(text, [down]).findings[0]).toEqual({ ...down, remedy: [{ text: 'Wait.' }] });
   });
 
   it.each(['9 INFO Snapshotting', '9 WARN ******* GOODBYE /10.0.0.2:1'])(

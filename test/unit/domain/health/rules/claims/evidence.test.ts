@@ -109,7 +109,7 @@ describe('"One ensemble"', () => {
     [
       'an error with advice',
       (id) => id > 1 && { selfReport: { ...failed(0), advice: id === 2 ? 'Sign in.' : undefined } },
-      'unknown: No session. No session. Sign in. Read the log of server 3.',
+      'unknown: No session. No session. Sign in.',
     ],
     [
       'one rejected sign-in',

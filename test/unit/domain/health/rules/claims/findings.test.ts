@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Finding, HealthClaim } from '../../../../../../src/domain/findings/finding';
 import { toSteps, type RuleFinding } from '../../../../../../src/domain/findings/rule';
+import { describeAffected } from '../../../../../../src/domain/health/monitoring/serverNames';
 import { absorb, foldCauses } from '../../../../../../src/domain/health/rules/claims/causes';
 import { judgeClaims } from '../../../../../../src/domain/health/rules/claims/claims';
 import { electing, listOf } from '../../monitoring/samples';
@@ -64,6 +65,7 @@ describe('the finding about a split', () => {
       evidence:
         'The members on s1, s2 are [1, 2, 3]. The members on s3 are [1, 2, 3, 4 (observer)].',
       steps: starting('Make the files agree'),
+      servers: ['s3'],
     });
   });
 
@@ -72,6 +74,21 @@ describe('the finding about a split', () => {
       starting('Make the files agree'),
     );
   });
+});
+
+it.each<[string, Script, string | undefined]>([
+  ['a standalone server', only(3, standalone), 'Affected: server 3.'],
+  [
+    'a lost quorum',
+    (id) => (id > 1 ? down(id) : { member: electing('s1') }),
+    'Affected: servers 2, 3.',
+  ],
+  ['a title that has the name', only(2, { sample: { zxid: ZXID - 1n } }), undefined],
+  ['all servers', all(standalone), undefined],
+])('names the servers of a folded row: %s', (_, script, expected) => {
+  const samples = observe(script);
+  const { title, servers = [] } = check(samples).findings[0] ?? expect.unreachable();
+  expect(describeAffected(title, servers, samples[0]?.members ?? [])).toBe(expected);
 });
 
 describe('the finding about missing members', () => {
