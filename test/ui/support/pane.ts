@@ -8,6 +8,7 @@ interface RowElement {
   closest(selector: string): object | null;
   getAttribute(name: string): string | null;
   querySelector(selector: string): RowElement | null;
+  querySelectorAll(selector: string): Iterable<RowElement>;
   getBoundingClientRect(): { readonly right: number; readonly bottom: number };
   readonly textContent: string | null;
 }
@@ -68,9 +69,9 @@ export class Pane {
     return row;
   }
 
-  /** The rows in screen order. */
+  /** The rows in screen order. Finding and reading them is one step, so no redraw comes between. */
   async rows(): Promise<TreeRow[]> {
-    return this.root.locator('.monaco-list-row').evaluateAll(readRows);
+    return this.root.evaluateAll(readRows);
   }
 
   /** Returns the labels of an expanded row's direct children, in screen order. */
@@ -206,8 +207,9 @@ export interface TreeRow {
   readonly arrow: { readonly x: number; readonly y: number };
 }
 
-/** Runs in the page. Returns the rows grouped by list, in screen order. */
-const readRows = (elements: readonly RowElement[]): TreeRow[] => {
+/** Runs in the page. Returns the rows below `roots`, grouped by list, in screen order. */
+const readRows = (roots: readonly RowElement[]): TreeRow[] => {
+  const elements = roots.flatMap((root) => [...root.querySelectorAll('.monaco-list-row')]);
   const lists = [...new Set(elements.map((element) => element.closest('.monaco-list')))];
   return elements
     .map((row, element) => ({
@@ -244,7 +246,7 @@ export async function registerRowByPath(): Promise<void> {
     query(root, path) { return this.queryAll(root, path)[0]; },
     queryAll(root, path) {
       const elements = [...root.querySelectorAll('.monaco-list-row')];
-      const row = (${String(findRow)})((${String(readRows)})(elements), JSON.parse(path));
+      const row = (${String(findRow)})((${String(readRows)})([root]), JSON.parse(path));
       return row ? [elements[row.element]] : [];
     },
   })`;
