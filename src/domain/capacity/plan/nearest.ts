@@ -2,6 +2,7 @@ import { isProblems, type Problem } from '../../common/problem';
 import { findSmallest } from '../../common/roots';
 import type { Goal } from '../goal';
 import type { PlanInput } from '../inputs/inputFields';
+import { lacksHotKeyCopies } from '../pool/sizing';
 import { evaluateEnsemble, evaluateWorkload } from './evaluate';
 import { parseFieldPath, valueAt, withValueAt } from './paths';
 import { type Adjustable, type InputValue, listCandidates, REPAIRS } from './repairs';
@@ -54,15 +55,25 @@ export function findNearestPlan(input: PlanInput): NearestPlan {
         withValueAt(all, parseFieldPath(name), valueOf(name, steps[name])) as PlanInput,
       input,
     );
-  const { failuresOf, tried } = createChecker(apply);
+  const { failuresOf, workloadOf, tried } = createChecker(apply);
   const unrepaired = new Set<string>();
   const firstFailure = (steps: Steps) => failuresOf(steps).find(({ id }) => !unrepaired.has(id));
 
   const getsPast = (steps: Steps, rank: number) => (firstFailure(steps)?.rank ?? Infinity) > rank;
 
+  /** Whether one input's step gets past `rank`, and is worth offering. */
+  const accepts = (base: Steps, name: Adjustable, step: number, rank: number): boolean => {
+    const steps = { ...base, [name]: step };
+    if (!getsPast(steps, rank)) return false;
+    if (name !== 'pool.hottestKeyCopies' || step === 0) return true;
+    // The fewest copies that pass nearly fill their servers, so the other keys need thousands more.
+    const workload = workloadOf(steps);
+    return isProblems(workload) || !workload.pool || !lacksHotKeyCopies(workload.pool);
+  };
+
   /** Returns the first step up to `max` with which one input gets past `rank`, or Infinity. */
   const findStep = (base: Steps, name: Adjustable, rank: number, max: number): number => {
-    const fits = (step: number) => getsPast({ ...base, [name]: step }, rank);
+    const fits = (step: number) => accepts(base, name, step, rank);
     // Short lists are scanned, because neither more nor fewer observers are always better.
     return max < 8
       ? ([...Array(max + 1).keys()].find(fits) ?? Infinity)
@@ -73,7 +84,7 @@ export function findNearestPlan(input: PlanInput): NearestPlan {
   const takeBack = (steps: Steps, names: readonly Adjustable[], rank: number): Steps => {
     for (const name of changed(steps).reverse()) {
       const max = (steps[name] ?? 0) - 1;
-      const canMove = (step: number) => getsPast({ ...steps, [name]: step }, rank);
+      const canMove = (step: number) => accepts(steps, name, step, rank);
       if (!names.includes(name) || !(canMove(0) || canMove(max))) continue;
       return takeBack({ ...steps, [name]: findStep(steps, name, rank, max) }, names, rank);
     }
@@ -121,29 +132,29 @@ export function findNearestPlan(input: PlanInput): NearestPlan {
 function createChecker(apply: (steps: Steps) => PlanInput) {
   const tried = new Map<string, PlanFailure[]>();
   const workloads = new Map<string, ReturnType<typeof evaluateWorkload>>();
-  const failuresOf = (steps: Steps): PlanFailure[] => {
-    const changes = (Object.entries(steps) as [Adjustable, number][])
-      .filter(([, step]) => step)
-      .sort(([a], [b]) => (a < b ? -1 : 1));
-    const recall = <T>(known: Map<string, T>, inputs: RegExp, compute: () => T): T => {
-      const key = changes.flatMap((change) => (inputs.test(change[0]) ? change : [])).join();
-      const value = known.get(key) ?? compute();
-      known.set(key, value);
-      return value;
-    };
-    return recall(tried, /./, () => {
-      const input = apply(steps);
-      const workload = recall(workloads, /^(pool|uses)\./, () => evaluateWorkload(input));
+  const recall = <T>(known: Map<string, T>, steps: Steps, inputs: RegExp, compute: () => T): T => {
+    const key = (Object.entries(steps) as [Adjustable, number][])
+      .filter(([name, step]) => step && inputs.test(name))
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .join();
+    const value = known.get(key) ?? compute();
+    known.set(key, value);
+    return value;
+  };
+  const workloadOf = (steps: Steps) =>
+    recall(workloads, steps, /^(pool|uses)\./, () => evaluateWorkload(apply(steps)));
+  const failuresOf = (steps: Steps): PlanFailure[] =>
+    recall(tried, steps, /./, () => {
+      const workload = workloadOf(steps);
       if (isProblems(workload)) return toFailures('workload', workload);
-      const planned = evaluateEnsemble(input, workload);
+      const planned = evaluateEnsemble(apply(steps), workload);
       if (isProblems(planned)) return toFailures('ensemble', planned);
       return toFailures(
         'goal',
         planned.goals.filter(({ isMet }) => !isMet),
       );
     });
-  };
-  return { failuresOf, tried };
+  return { failuresOf, workloadOf, tried };
 }
 
 function toFailures(stage: string, causes: readonly (Problem | Goal)[]): PlanFailure[] {

@@ -204,9 +204,18 @@ function explainInfeasible(constraint: Constraint, load: PoolLoad): Problem {
   return problem(constraint.id, 'pool', message);
 }
 
+/** The factor by which a hot key can enlarge a pool before more copies of it are worth keeping. */
+const MAX_HOT_KEY_COST = 1.25;
+
+/** Whether the pool would be clearly smaller with more copies of its hottest key. */
+export function lacksHotKeyCopies({ load, size }: PoolChoice): boolean {
+  const best = sizePool({ ...load, hottestKeyCopies: MAX_POOL_SERVERS });
+  return !isProblems(best) && size.servers > MAX_HOT_KEY_COST * best.servers;
+}
+
 /**
- * Returns a problem if the hottest key overloads its server regardless of pool size. The message
- * includes the number of copies needed.
+ * Returns a problem if the hottest key overloads its server regardless of pool size. The nearest plan
+ * says how many copies to keep.
  */
 function checkHotKey(load: PoolLoad): Problem | undefined {
   const { lambda, hotShare, server } = load;
@@ -221,10 +230,9 @@ function checkHotKey(load: PoolLoad): Problem | undefined {
     'hotKey',
     'pool.hottestKeyShare',
     l10n.t(
-      'The hottest key alone puts {0}/s on one server, which can handle {1}/s, so adding servers does not help. Split or replicate the key across at least {2} servers.',
+      'The hottest key alone puts {0}/s on one server, which can handle {1}/s, so adding servers does not help. Split or replicate the key.',
       short((lambda * hotShare) / load.hottestKeyCopies),
       short(load.utilizationGoal * server.slots * server.requestsPerSecond),
-      findSmallest(fits, MAX_POOL_SERVERS),
     ),
   );
 }

@@ -124,6 +124,16 @@ describe('the nearest plan', () => {
     });
   });
 
+  test('copies a hot key until it no longer decides the size of the pool', () => {
+    const cache = { getsPerSecond: 5e6, setsPerSecond: 1e5, items: 1e8, itemBytes: 300 };
+    // Three copies would pass too, with thousands of servers.
+    const input = inputOf({ uses: { cache }, pool: { preset: 'twemproxy-ketama' } });
+    expect(describeNearest(input)).toMatchObject({
+      changes: [{ input: 'pool.hottestKeyCopies', to: 15 }],
+      answer: expect.stringMatching(/^Run 233 pool servers/) as string,
+    });
+  });
+
   test('lists the changes that help, even if they are not enough', () => {
     const document = { ownLoad: { maxChildren: 2e6 }, ensemble: { clientsPerAddress: 500 } };
     expect(describeNearest(inputOf(document))).toMatchObject({

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { maxChildren } from '../../../../../src/domain/capacity/ensemble/limitChecks';
 import { combineLoads, NO_LOAD } from '../../../../../src/domain/capacity/load/zooKeeperLoad';
+import { findNearestPlan } from '../../../../../src/domain/capacity/plan/nearest';
 import {
   responseDistribution,
   responseQuantiles,
@@ -179,8 +180,9 @@ describe('cache', () => {
     const hot = { ...input, pool: { ...input.pool, hottestKeyShare: 0.5, hottestKeyCopies: 1 } };
     const [problem] = problemsOf(hot);
     expect(problem?.code).toBe('hotKey');
-    const copies = Number(/least (\d+) servers/.exec(problem?.message ?? '')?.[1]);
-    planned({ ...hot, pool: { ...hot.pool, hottestKeyCopies: copies } });
+    const nearest = findNearestPlan(hot);
+    expect(nearest.changes).toMatchObject([{ input: 'pool.hottestKeyCopies' }]);
+    planned(nearest.input);
   });
 });
 
