@@ -10,7 +10,7 @@ import { openSample, type Sample } from './support/sample';
 import type { Workbench } from './support/workbench';
 
 /** These start real servers, or load them for minutes, so their first question is canceled. */
-const HEAVY = /Start Local Ensemble|Load Test/;
+const HEAVY = /Start Local Ensemble|Load Test|Measure on Your Servers/;
 /** A longer chain of questions goes in circles, as in a dialog that needs a file. */
 const MAX_ANSWERS = 4;
 
