@@ -262,10 +262,12 @@ function inferLeader(voting: readonly MemberSample[], voters: number): MemberSam
 
 /**
  * Whether only a server's client port may be out of reach, so that the leader's count decides. That
- * excludes a server that has frozen, which the leader counts until `syncLimit` has passed.
+ * excludes a server that has gone silent: if it has frozen or lost its host, the leader still counts
+ * it until `syncLimit` has passed.
  */
 const mayFollow = (server: MemberSample): boolean =>
-  server.kind === 'unreachable' && !(server.hasAnswered === true && failsWith(server, 'timeout'));
+  server.kind === 'unreachable' &&
+  (server.hasAnswered !== true || failsWith(server, 'closedPort') || failsWith(server, 'hangUp'));
 
 /** Whether a voter that seems to be out may be in the quorum after all, since no leader counts. */
 export const isPresenceUnknown = ({ counted, absent }: EnsembleModel): boolean =>

@@ -216,8 +216,8 @@ describe('the claims', () => {
     });
     const counting = (synced_followers: number): Change => ({ values: { synced_followers } });
 
-    it.each(['closedPort', 'connectTimeout'])('trust the leader’s count (%s)', (failure) => {
-      const samples = observe((id) => (id === 2 ? lost(2, failure) : counting(2)));
+    it('trust the leader’s count if the host still answers', () => {
+      const samples = observe((id) => (id === 2 ? lost(2, 'closedPort') : counting(2)));
       const { findings, claims } = check(samples);
       expect(claims?.[1]?.evidence).toBe('3 of 3 voters. Failures that it survives: 1.');
       expect(findings).toMatchObject([{ title: 'Clients get no answer from server 2' }]);
@@ -225,6 +225,14 @@ describe('the claims', () => {
       expect(decideRestart(samples).kind).toBe('unknown');
       expect(decideRestart(samples, 's3').kind).toBe('unknown');
     });
+
+    it.each(['connectTimeout', 'refused'])(
+      'doubt the count if the host may be lost (%s)',
+      (failure) => {
+        const samples = observe((id) => (id === 2 ? lost(2, failure) : counting(2)));
+        expect(check(samples).claims?.[1]?.status).not.toBe('confirmed');
+      },
+    );
 
     it('trust the count if another voter is really down', () => {
       const script: Script = (id) => (id > 3 ? lost(id, 'closedPort') : counting(3));
