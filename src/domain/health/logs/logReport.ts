@@ -107,7 +107,9 @@ export function reportLogs(scanned: readonly ScannedLog[], live?: LiveReport): R
 
 /** Removes the steps that ask for the servers' logs. If that leaves none, it says where else to look. */
 function withoutLogSteps(report: Report): Report {
-  const text = l10n.t('The logs show no cause. Check the servers’ memory, disks and network.');
+  const text = l10n.t(
+    'These logs show no cause. If they cover the affected servers, check their memory, disks and network.',
+  );
   const findings = report.findings.map((finding) => {
     const steps = finding.remedy.filter(({ asksForLog }) => !asksForLog);
     return { ...finding, remedy: steps.length === 0 && finding.remedy[0] ? [{ text }] : steps };
