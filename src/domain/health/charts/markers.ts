@@ -29,7 +29,7 @@ export function markersBetween(before: Reading | undefined, after: Reading): Cha
 }
 
 const nameIn = ({ sample }: Reading, address: string): string =>
-  nameServers([memberAt(sample, address) ?? { address, id: undefined, isVoter: undefined }]);
+  nameServers([memberAt(sample, address) ?? { address, id: undefined }]);
 
 /**
  * Detects a lost or regained quorum. Skips standalone servers, which have no quorum, and samples in
