@@ -31,6 +31,11 @@ export interface LogMessage {
   readonly endsOnRecovery?: boolean;
   /** It may have damaged the data, so it counts, however old, until the server restarts or syncs. */
   readonly isDamage?: boolean;
+  /**
+   * Only a request, a command or a part of an application failed. That can't break a connection, so
+   * it hides no other message, and ranks below the symptoms.
+   */
+  readonly isIsolated?: boolean;
   /** A claim whose violation it explains, although the servers are up. */
   readonly claim?: HealthClaim['id'];
   /** On a working server, it is routine until it is logged this often within this time. */

@@ -39,7 +39,11 @@ interface Case {
 const SYSTEM = 'log';
 /** A server logs these on its way out, whatever the cause. */
 const EXIT_RULES = new Set(['server-stopped', 'jvm-exit']);
-const RANKED = MESSAGE_KINDS.flatMap((kind) => LOG_MESSAGES.filter((one) => one.kind === kind));
+const isMinor = ({ kind, isIsolated = false }: LogMessage): boolean =>
+  isIsolated || kind === 'noise';
+const RANKED = MESSAGE_KINDS.flatMap((kind) =>
+  LOG_MESSAGES.filter((one) => one.kind === kind),
+).toSorted((a, b) => Number(isMinor(a)) - Number(isMinor(b)));
 
 /** Judges the last run in each log. With `live`, the result also has that report, explained. */
 export function reportLogs(scanned: readonly ScannedLog[], live?: LiveReport): Report {
@@ -198,7 +202,7 @@ const isConfirmed = ({ report: { claims = [] } }: LiveReport): boolean =>
  */
 function isConsequence(log: ProgramLog, message: LogMessage, cases: readonly Case[]): boolean {
   const first = cases.find(({ sightings }) => sightings.some((one) => one.log === log));
-  if (first?.message === message || message.isDamage) return false;
+  if (first?.message === message || message.isDamage || message.isIsolated) return false;
   return message.kind === 'fatal' || (message.kind === 'symptom' && !log.markers.server);
 }
 

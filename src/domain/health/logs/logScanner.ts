@@ -189,7 +189,7 @@ class ProgramScanner {
     const isException = level === undefined && !isTrace && isExceptionLine(text);
     // The exception after an INFO line may be the JVM's own output, so an entry takes only one.
     const isOwnException = isException && !entry?.exception && !text.startsWith('Exception in');
-    if (entry && isOwnException) {
+    if (entry && isOwnException && !this.standsAlone(entry)) {
       entry.exception = this.current;
       entry.level ??= 'error';
     } else if (entry && text.startsWith('Caused by')) entry.cause = this.current;
@@ -205,18 +205,33 @@ class ProgramScanner {
     if (!this.found.has(phrase)) this.found.set(phrase, this.current);
   };
 
-  private endEntry(): void {
-    const { entry, found } = this;
-    if (!entry) return;
+  /** Whether an entry is a command's complete reply, which was only pasted above an exception. */
+  private standsAlone({ level }: Entry): boolean {
+    const meaning = level === undefined ? this.findBestPattern()?.meaning : undefined;
+    return typeof meaning === 'object' && meaning.isIsolated === true;
+  }
+
+  /** Finds the first message in the table that the current entry matches. */
+  private findBestPattern(): LogPattern | undefined {
+    const { found } = this;
     let best: LogPattern | undefined;
     for (const phrase of found.keys()) {
       for (const pattern of this.table.patterns[phrase] ?? []) {
-        if (typeof pattern.meaning === 'string') this.mark(pattern.meaning, entry);
-        else if (!best || pattern.rank < best.rank) {
-          if (pattern.phrases.every((other) => found.has(other))) best = pattern;
-        }
+        const isBetter = pattern.rank < (best?.rank ?? Infinity);
+        if (isBetter && pattern.phrases.every((other) => found.has(other))) best = pattern;
       }
     }
+    return best;
+  }
+
+  private endEntry(): void {
+    const { entry, found } = this;
+    if (!entry) return;
+    for (const phrase of found.keys()) {
+      for (const { meaning } of this.table.patterns[phrase] ?? [])
+        if (typeof meaning === 'string') this.mark(meaning, entry);
+    }
+    const best = this.findBestPattern();
     const message = typeof best?.meaning === 'object' ? refine(best.meaning, entry) : undefined;
     if (message) {
       this.count(message, entry, best?.phrases.flatMap((phrase) => found.get(phrase) ?? []) ?? []);

@@ -17,6 +17,7 @@ export const APPLICATION_MESSAGES: readonly LogMessage[] = [
   {
     rule: 'kafka-no-broker',
     kind: 'symptom',
+    isIsolated: true,
     phrases: `larger than available brokers | No brokers found in ZK`,
     title: l10n.t('Too few Kafka brokers are registered'),
     cause: l10n.t('Brokers are down, or the command uses another chroot.'),
@@ -27,6 +28,7 @@ export const APPLICATION_MESSAGES: readonly LogMessage[] = [
   {
     rule: 'kafka-option',
     kind: 'warning',
+    isIsolated: true,
     phrases: `zookeeper is not a recognized option`,
     title: l10n.t('This Kafka tool no longer uses ZooKeeper'),
     cause: l10n.t('Newer versions talk only to the brokers.'),
@@ -35,6 +37,7 @@ export const APPLICATION_MESSAGES: readonly LogMessage[] = [
   {
     rule: 'no-provider',
     kind: 'symptom',
+    isIsolated: true,
     phrases: `No provider available`,
     title: l10n.t('Dubbo found no provider'),
     cause: l10n.t('None is registered with the consumer’s interface, group and version.'),
@@ -55,6 +58,7 @@ export const APPLICATION_MESSAGES: readonly LogMessage[] = [
   {
     rule: 'table-read-only',
     kind: 'symptom',
+    isIsolated: true,
     phrases: `Table is in readonly mode | TABLE_IS_READ_ONLY`,
     title: l10n.t('A ClickHouse table is read-only'),
     cause: l10n.t('Its replica has no ZooKeeper session, or its znodes are missing.'),
@@ -63,6 +67,7 @@ export const APPLICATION_MESSAGES: readonly LogMessage[] = [
   {
     rule: 'shard-down',
     kind: 'symptom',
+    isIsolated: true,
     phrases: `No registered leader was found | servers hosting shard | Error getting leader from zk
       ClusterState says we are the leader`,
     title: l10n.t('A Solr shard has no working leader'),

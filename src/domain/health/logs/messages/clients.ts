@@ -65,6 +65,7 @@ export const CLIENT_MESSAGES: readonly LogMessage[] = [
   {
     rule: 'quota',
     kind: 'warning',
+    isIsolated: true,
     phrases: `Quota exceeded | Quota has exceeded | QuotaExceededException | QuotaExceededError`,
     title: l10n.t('A quota was exceeded'),
     cause: l10n.t('A hard quota rejects writes. A soft quota only logs this warning.'),
@@ -82,6 +83,7 @@ export const CLIENT_MESSAGES: readonly LogMessage[] = [
   {
     rule: 'command-not-allowed',
     kind: 'warning',
+    isIsolated: true,
     phrases: `is not executed because it is not in the whitelist | not in the whitelist
       Could not check ZK status & whitelist`,
     title: l10n.t('A four-letter word isn’t allowed'),
@@ -91,6 +93,7 @@ export const CLIENT_MESSAGES: readonly LogMessage[] = [
   {
     rule: 'reconfig',
     kind: 'warning',
+    isIsolated: true,
     phrases: `Reconfig operation requested but | = Reconfig is disabled | ReconfigDisabled
       NewConfigNoQuorum | No quorum of new config is connected | ReconfigInProgress
       Another reconfiguration is in progress | Error writing next dynamic config`,
@@ -124,6 +127,7 @@ export const CLIENT_MESSAGES: readonly LogMessage[] = [
   {
     rule: 'invalid-path',
     kind: 'warning',
+    isIsolated: true,
     phrases: `Path must start with / | Path must not end with / | Path length must be > 0
       Path cannot be null | Invalid path string | zk: invalid path | KeeperErrorCode = BadArguments
       BadArgumentsError | A HostProvider may not be empty`,
@@ -148,6 +152,7 @@ export const CLIENT_MESSAGES: readonly LogMessage[] = [
   {
     rule: 'no-node',
     kind: 'symptom',
+    isIsolated: true,
     phrases: `KeeperErrorCode = NoNode | NoNodeException | NoNodeError | NoNode for
       Node does not exist | NO_NODE | ZNONODE | znode data == null
       is not in ZooKeeper. It should have been written | cluster not found/not ready
@@ -159,6 +164,7 @@ export const CLIENT_MESSAGES: readonly LogMessage[] = [
   {
     rule: 'write-conflict',
     kind: 'symptom',
+    isIsolated: true,
     phrases: `KeeperErrorCode = NodeExists | NodeExistsException | NodeExistsError
       Node already exists | NODE_EXISTS | KeeperErrorCode = BadVersion | BadVersionException
       BadVersionError | version No is not valid | zk: version conflict | BAD_VERSION`,
@@ -171,6 +177,7 @@ export const CLIENT_MESSAGES: readonly LogMessage[] = [
   {
     rule: 'not-empty',
     kind: 'symptom',
+    isIsolated: true,
     phrases: `KeeperErrorCode = Directory not empty | $NotEmptyException | NotEmptyError
       Node not empty | zk: node has children`,
     title: l10n.t('A znode with children can’t be deleted'),
@@ -180,6 +187,7 @@ export const CLIENT_MESSAGES: readonly LogMessage[] = [
   {
     rule: 'ephemeral-parent',
     kind: 'symptom',
+    isIsolated: true,
     phrases: `NoChildrenForEphemerals | Ephemerals cannot have children
       ephemeral nodes may not have children | EphemeralOnLocalSession
       Ephemeral node on local session`,

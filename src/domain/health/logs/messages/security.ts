@@ -196,6 +196,7 @@ export const SECURITY_MESSAGES: readonly LogMessage[] = [
   {
     rule: 'no-auth',
     kind: 'warning',
+    isIsolated: true,
     phrases: `KeeperErrorCode = NoAuth | NoAuthException | NoAuthError
       Authentication is not valid | Insufficient permission | zk: not authenticated | NO_AUTH
       ZNOAUTH`,
@@ -206,6 +207,7 @@ export const SECURITY_MESSAGES: readonly LogMessage[] = [
   {
     rule: 'invalid-acl',
     kind: 'warning',
+    isIsolated: true,
     phrases: `KeeperErrorCode = InvalidACL | InvalidACLException | InvalidACLError
       Acl is not valid | zk: invalid ACL | Missing AuthenticationProvider for`,
     title: l10n.t('The server rejected an ACL'),

@@ -89,6 +89,18 @@ describe('a log alone', () => {
     expect(reportLogs([scan(other), scan(failed, 'zk2')]).findings).toMatchObject([{ title }]);
   });
 
+  it.each([
+    ['command-not-allowed', 'stat is not executed because it is not in the whitelist.'],
+    ['no-auth', 'KeeperErrorCode = NoAuth for /a'],
+    ['no-node', 'KeeperErrorCode = NoNode for /a'],
+    ['table-read-only', 'Table is in readonly mode'],
+  ])('leads with a failure to connect, which %s does not explain', (rule, line) => {
+    const timeout =
+      'kafka.zookeeper.ZooKeeperClientTimeoutException: Timed out waiting for connection while in state: CONNECTING';
+    for (const text of [`${timeout}\n${line}`, `${line}\n${timeout}`])
+      expect(problems(explain(text))).toEqual(['warning cannot-connect', `warning ${rule}`]);
+  });
+
   it('has one conclusion for logs that end at different times', () => {
     const { findings } = reportLogs([60, 30].map((ago) => scan(serverLog(...run(ago)))));
     expect(findings.map(({ title }) => title)).toEqual(times(2, 'The logs end without an error'));
