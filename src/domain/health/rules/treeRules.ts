@@ -24,10 +24,16 @@ export interface TreeObservations extends TreeSurvey {
   readonly quotaProblem?: string;
 }
 
+/** A rule doesn't pass if znodes were skipped. But it did check the rest, so the gap isn't named after it. */
 const treeRule =
   (subject: () => string, rule: Rule<TreeObservations>): Rule<TreeObservations> =>
-  (tree) =>
-    [rule(tree), tree.skipped.map((gap) => ({ subject: subject(), ...gap }))].flat();
+  (tree) => {
+    const gaps = tree.skipped.map((gap) => ({
+      subject: gap.paths && !gap.isEssential ? l10n.t('Some znodes') : subject(),
+      ...gap,
+    }));
+    return [rule(tree), gaps].flat();
+  };
 
 const quotaReached: Rule<TreeObservations> = ({ quotas = [], quotaProblem }) => [
   ...quotas.flatMap(judgeQuota),

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { groupGaps } from '../../../../../src/domain/findings/reportText';
 import { TreeSurveyor } from '../../../../../src/domain/health/rules/tree/survey';
 import { checkSurvey, skipTreeRules } from '../../../../../src/domain/health/rules/treeRules';
 import type { ZPath } from '../../../../../src/domain/znodes/path';
@@ -131,6 +132,26 @@ describe('stale-sequential', () => {
     ];
     expect(grades(queue, { now: DAY_MS + age })).toEqual(expected);
   });
+});
+
+it.each([
+  [false, ['Some znodes']],
+  [
+    true,
+    [
+      'Quotas',
+      'Session sizes',
+      'Child lists',
+      'Value sizes',
+      'Sequence numbers',
+      'Old sequential znodes',
+    ],
+  ],
+])('lists the rules as not checked only if the whole scan failed (%s)', (isEssential, subjects) => {
+  const gap = { reason: 'This connection may not read /a.', paths: ['/a' as ZPath], isEssential };
+  const report = checkSurvey({ ...new TreeSurveyor('').survey, now: 0, skipped: [gap] });
+  expect(groupGaps(report.notChecked)).toEqual([{ subjects, reason: gap.reason }]);
+  expect(report.passed).toEqual([]);
 });
 
 it('passes no tree rule without a scan', () => {
