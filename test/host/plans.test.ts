@@ -89,7 +89,7 @@ describe('plans', () => {
     await vscode.window.showTextDocument(document);
     const found = (text: string) =>
       vscode.languages.getDiagnostics(document.uri).find(({ message }) => message.includes(text));
-    const limit = 'own.zkplan.json has syncLimit=5';
+    const limit = 'own.zkplan.json assumes syncLimit=5';
     for (const text of [
       limit,
       'tickTimes is not a ZooKeeper key',

@@ -73,7 +73,7 @@ export function looksLikeZooCfg(text: string, hasZooKeeperName = false): boolean
 /** Flags values that differ from the plan in the same folder. */
 function lintAgainstPlan(cfg: ZooCfg, facts: PlanFacts, planFile: string): LintFinding[] {
   const planned = [...sizingKeys(facts), ...(isPlannedStandalone(facts) ? [] : ensembleKeys())];
-  // Values that writing the plan would keep are not findings.
+  // Values that are kept so that clients go on working are not findings.
   const { keys } = reconcileKeys(planned, cfg);
   const differing = keys.flatMap(({ key, value, reason }): LintFinding[] => {
     const entry = cfg.values.get(key);
@@ -81,7 +81,7 @@ function lintAgainstPlan(cfg: ZooCfg, facts: PlanFacts, planFile: string): LintF
     const isSame =
       typeof value === 'number' ? cfgNumber(cfg, key) === value : entry.value === value;
     if (isSame) return [];
-    const message = l10n.t('{2} has {0}={1}: {3}.', key, value, planFile, reason);
+    const message = l10n.t('{2} assumes {0}={1}: {3}.', key, value, planFile, reason);
     return [warning('planValue', entry.valueRange, message, setValue(entry, String(value)))];
   });
   return [...differing, ...lintPlannedVoters(cfg, facts, planFile)];

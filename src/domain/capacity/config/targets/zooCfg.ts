@@ -43,6 +43,18 @@ export interface ZooCfgOptions {
   readonly hasTls: boolean;
 }
 
+/** Keys whose generated value is only a default. */
+const MACHINE_KEYS = [
+  'dataDir',
+  'dataLogDir',
+  ...PORT_KEYS,
+  ...ADMIN_KEYS.map(({ key }) => key),
+  PAUSE_MONITOR_KEY.key,
+  LISTEN_KEY.key,
+  'metricsProvider.httpPort',
+  'dynamicConfigFile',
+];
+
 /** Generates `zoo.cfg`, which is the same on all servers. */
 export function zooCfg(
   facts: PlanFacts,
@@ -66,7 +78,11 @@ export function zooCfg(
     ...(options.hasMetrics ? METRICS_KEYS : []),
     ...(runsStandalone ? [] : serverListKeys(servers, options)),
   ];
-  const { keys, notes } = reconcileKeys(planned, cfg);
+  const added = findAddedKeys(options.existing ?? '', cfg);
+  const { keys, notes } = reconcileKeys(
+    planned.filter(({ key }) => !added.has(key)),
+    cfg,
+  );
   const isKept = (key: string): boolean =>
     (options.list.isFixed && isListKey(key)) ||
     (isTlsKey(key) && !keys.some((entry) => entry.key === key));
@@ -82,23 +98,53 @@ export function zooCfg(
     ].join(''),
     merge: {
       kind: 'keys',
-      keeps: [
-        'dataDir',
-        'dataLogDir',
-        ...PORT_KEYS,
-        ...ADMIN_KEYS.map(({ key }) => key),
-        PAUSE_MONITOR_KEY.key,
-        LISTEN_KEY.key,
-        'metricsProvider.httpPort',
-        'dynamicConfigFile',
-      ],
+      keeps: MACHINE_KEYS,
       owns: ['server.', 'dynamicConfigFile'],
       // Never open a plaintext port on a TLS-only server.
       yields: { clientPort: 'secureClientPort', clientPortAddress: 'secureClientPort' },
     },
   };
-  return { files: [file], notes: [...locationNotes(options, cfg), ...notes] };
+  return {
+    files: [file],
+    notes: [...locationNotes(options, cfg), ...addedKeyNotes(planned, added), ...notes],
+  };
 }
+
+/** Whether a plan created this `zoo.cfg`, rather than being merged into someone else's. */
+export const isGeneratedCfg = (text = ''): boolean => text.includes(reason(MERGED));
+
+/**
+ * Returns the settings that the user added to a generated file, whose header promises to keep them.
+ * In any other file, no key has a generated comment at first, so the plan takes over those it sizes.
+ */
+function findAddedKeys(text: string, { values }: ZooCfg): Map<string, string> {
+  if (!isGeneratedCfg(text)) return new Map();
+  const lines = text.split(/\r\n|\r|\n/);
+  const added = [...values.values()].filter(({ key, line }) => {
+    let above = line - 1;
+    while (lines[above]?.startsWith('#') && !lines[above]?.startsWith(REASON)) above--;
+    return !lines[above]?.startsWith(REASON) && !isListKey(key) && !MACHINE_KEYS.includes(key);
+  });
+  return new Map(added.map(({ key, value }) => [key, value.trim()]));
+}
+
+const addedKeyNotes = (
+  planned: readonly ConfigKey[],
+  added: ReadonlyMap<string, string>,
+): WriteNote[] =>
+  planned.flatMap(({ key, value }) => {
+    const own = added.get(key);
+    if (own === undefined || own === String(value)) return [];
+    const text = (file: string): string =>
+      l10n.t(
+        '{0} keeps your {1}={2}, but the plan assumes {1}={3}. To follow the plan, delete your line.',
+        file,
+        key,
+        oneLine(own),
+        value,
+      );
+    return [{ path: 'zoo.cfg', text }];
+  });
 
 /** Only a new reference needs a note: an existing `dynamicConfigFile` keeps its path. */
 const locationNotes = ({ dynamicFile }: ZooCfgOptions, { values }: ZooCfg): WriteNote[] =>
@@ -172,7 +218,7 @@ export const INCOMPLETE_HEADER = `${INCOMPLETE}
 export const isIncompleteCfg = (text = ''): boolean => text.includes(INCOMPLETE);
 
 const MERGED =
-  'Lines with this prefix, and the keys below them, are regenerated; all other lines are kept.';
+  'Lines with this prefix, the keys below them and the server list are regenerated; all other lines are kept.';
 
 /** Formats keys, each below a comment with its reason. */
 export function keysText(header: readonly string[], keys: readonly ConfigKey[]): string {

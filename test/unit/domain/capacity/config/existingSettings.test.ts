@@ -39,6 +39,32 @@ function write(
   return { files, notes, value: (key: string) => cfgValue(parseZooCfg(zooCfg), key) };
 }
 
+describe('writing a plan again', () => {
+  const generated = write({}).files.get('zoo.cfg') ?? '';
+
+  it.each([
+    ['snapCount=50000', 'snapCount=100000'],
+    ['syncLimit=7', 'syncLimit=5'],
+  ])('keeps the added line %s, and says that the plan assumes %s', (own, planned) => {
+    const { files, notes } = write({ 'zoo.cfg': `${generated}# mine\n${own}\n` });
+    expect(files.get('zoo.cfg')).toContain(`\n# mine\n${own}\n`);
+    expect(notes).toEqual([
+      `zoo.cfg keeps your ${own}, but the plan assumes ${planned}. To follow the plan, delete your line.`,
+    ]);
+  });
+
+  it('says nothing about added lines that agree with the plan', () => {
+    const text = `${generated}snapCount=100000\nforceSync=yes\n`;
+    const { files, notes } = write({ 'zoo.cfg': text });
+    expect([files.get('zoo.cfg'), notes]).toEqual([text, []]);
+  });
+
+  it.each(['', '# mine\n'])('regenerates a key below its generated comment and %j', (comment) => {
+    const edited = generated.replace('syncLimit=5', `${comment}syncLimit=4`);
+    expect(write({ 'zoo.cfg': edited }).value('syncLimit')).toBe('5');
+  });
+});
+
 describe('writing a plan into a working zoo.cfg', () => {
   it('keeps a static server list static', () => {
     const { files, notes, value } = write({ 'zoo.cfg': WORKING });

@@ -175,7 +175,9 @@ describe('lintZooCfg', () => {
       code.startsWith('plan'),
     );
     expect(findings.map((finding) => finding.message)).toEqual([
-      expect.stringMatching(/^queue\.zkplan\.json has initLimit=10: in ticks; a follower needs/),
+      expect.stringMatching(
+        /^queue\.zkplan\.json assumes initLimit=10: in ticks; a follower needs/,
+      ),
       '2 voters are listed here, but 3 in queue.zkplan.json.',
     ]);
     const [first] = findings;
