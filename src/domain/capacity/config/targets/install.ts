@@ -67,6 +67,8 @@ export function machineInstructions(
   return [
     '# Install on each server',
     '',
+    '**Only for a new ensemble:** if servers already have data, these steps can lose it. Follow the runbook or “Apply changes to running servers” instead.',
+    '',
     ...(hasTls ? certificates(servers.map(({ line }) => line.host)) : []),
     `1. Install Java, and unpack [Apache’s binary release](https://zookeeper.apache.org/releases.html) as \`${RELEASE_DIR}\`.${fileLimit}`,
     dedicatedLogDevice

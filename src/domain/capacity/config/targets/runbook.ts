@@ -67,7 +67,7 @@ export function runbook(
   return [
     '## Runbook',
     '',
-    `From ${size(from)} to ${size(to)}. ` +
+    `From ${size(from)} to ${size(to)}, if the servers already run. ` +
       (from.length === 1
         ? 'A standalone server must become an ensemble by hand.'
         : '**`zkw members CONNECTION --add HOSTS` or `--remove IDS` shows the steps, and with `--apply` carries them out and checks each one.**') +
@@ -80,6 +80,8 @@ export function runbook(
     '### Before',
     '',
     ...items([
+      // Later writes can't regenerate the runbook, since the old list is gone by then.
+      'The lists below are not updated when you change an address. Compare them with the table under “Servers”.',
       from.length === 1
         ? 'Note the `Zxid` and `Node count` in the server’s `srvr`: all its data must still be there afterward.'
         : `Now and before each restart, ${ALL_VOTE}. A stage with an outage is the only exception.`,

@@ -18,7 +18,7 @@ import {
 } from './install';
 import { machinePorts } from './ports';
 import { changesMembership, restartInstructions, runbook } from './runbook';
-import { isIncompleteCfg, MINIMUM_VERSION, planLine } from './zooCfg';
+import { isGeneratedCfg, isIncompleteCfg, MINIMUM_VERSION, planLine } from './zooCfg';
 
 export interface SummaryOptions extends InstallOptions {
   /** The existing server list. */
@@ -29,8 +29,8 @@ export interface SummaryOptions extends InstallOptions {
 }
 
 /**
- * Generates `PLAN.md`: the plan's answer, then installation instructions or a membership change
- * runbook.
+ * Generates `PLAN.md`: the plan's answer, then installation instructions, and a runbook if the
+ * membership changes.
  */
 export function summary(
   facts: PlanFacts,
@@ -43,6 +43,9 @@ export function summary(
   const cfg = parseZooCfg(existing.get('zoo.cfg') ?? '');
   const how = { clientPort: list.clientPort, ownAddresses: hostSpecificAddressKeys(cfg) };
   const isIncomplete = isIncompleteCfg(existing.get('zoo.cfg'));
+  // Someone else's zoo.cfg is already installed, but ours may not be, even on a later write.
+  const mayBeNew =
+    list.known.size === 0 || (!list.isFixed && isGeneratedCfg(existing.get('zoo.cfg')));
   const part = (label: string, lines: readonly string[]) => [block('markdown', label, lines)];
   const blocks = [
     ...part('plan', [
@@ -55,10 +58,8 @@ export function summary(
     ...(mergedCfg === undefined
       ? []
       : part('ports', machinePorts(servers, parseZooCfg(mergedCfg)))),
-    // The install steps share the runbook's block name so that a runbook replaces them. Following
-    // them on servers with data could lose that data.
-    ...(targets.has('zoo') && list.known.size === 0
-      ? part('runbook', machineInstructions(facts, servers, options))
+    ...(targets.has('zoo') && mayBeNew
+      ? part('install', machineInstructions(facts, servers, options))
       : []),
     ...(targets.has('compose')
       ? part('compose', composeInstructions(facts, name, servers.length))

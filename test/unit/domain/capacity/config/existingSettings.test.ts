@@ -63,6 +63,21 @@ describe('writing a plan again', () => {
     const edited = generated.replace('syncLimit=5', `${comment}syncLimit=4`);
     expect(write({ 'zoo.cfg': edited }).value('syncLimit')).toBe('5');
   });
+
+  it('keeps the install steps up to date, beside a runbook for servers that already run', () => {
+    const five = sampleFacts('queue', { voters: 5 });
+    const resized = Object.fromEntries(write(Object.fromEntries(write({}).files), five).files);
+    const zooCfg = resized['zoo.cfg']?.replace('=zk1:', '=10.1.2.3:') ?? '';
+    const text = write({ ...resized, 'zoo.cfg': zooCfg }, five).files.get('PLAN.md');
+    expect(text).toContain('# Install on each server\n\n**Only for a new ensemble:**');
+    expect(text).toContain('for host in 10.1.2.3 zk2 zk3 zk4 zk5;');
+    expect(text).toContain('From 3 voters and 0 observers to 5 voters');
+    expect(text).toContain('The lists below are not updated');
+  });
+
+  it('has no install steps for a zoo.cfg that no plan created', () => {
+    expect(write({ 'zoo.cfg': WORKING }).files.get('PLAN.md')).not.toContain('# Install on');
+  });
 });
 
 describe('writing a plan into a working zoo.cfg', () => {
