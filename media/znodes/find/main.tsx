@@ -1,5 +1,5 @@
 import '../../shared/language';
-import { type ComponentProps, render } from 'preact';
+import { render } from 'preact';
 import * as l10n from '../../../src/base/l10n';
 import type { FindForm, FindQuery, FromFindPage, ToFindPage } from '../../../src/protocol/find';
 import { Button, ProgressBar } from '../../shared/components';
@@ -35,17 +35,22 @@ function search(): void {
   if (form.text !== '' && !isUnderWay) host.post({ type: 'find', query: readQuery() });
 }
 
+/** A new search checks every result again, so the replacement field never repeats one. */
+function searchOnce(): void {
+  if (!isCurrent()) search();
+}
+
 function postReplacement(type: 'ready' | 'preview' | 'replace'): void {
   host.post({ type, replacement: form.replacement });
 }
 
-interface FieldProps extends Pick<ComponentProps<'input'>, 'onFocus'> {
+interface FieldProps {
   readonly name: 'text' | 'replacement' | 'include' | 'exclude';
   readonly label: string;
   readonly hint?: string;
 }
 
-const Field = ({ name, label, hint = label, onFocus }: FieldProps) => (
+const Field = ({ name, label, hint = label }: FieldProps) => (
   <input
     type="text"
     name={name}
@@ -54,13 +59,13 @@ const Field = ({ name, label, hint = label, onFocus }: FieldProps) => (
     placeholder={hint}
     spellcheck={false}
     value={form[name]}
-    onFocus={onFocus}
+    onFocus={name === 'replacement' ? searchOnce : undefined}
     onInput={({ currentTarget }) => {
       update({ [name]: currentTarget.value });
       if (name === 'replacement') postReplacement('preview');
     }}
     onKeyDown={({ key, isComposing }) => {
-      if (key === 'Enter' && !isComposing) search();
+      if (key === 'Enter' && !isComposing) (name === 'replacement' ? searchOnce : search)();
     }}
   />
 );
@@ -84,7 +89,7 @@ const Find = () => (
     <div class="query">
       <Field name="text" label={l10n.t('Search')} />
       {/* Searching on focus provides results to preview while the replacement is typed. */}
-      <Field name="replacement" label={l10n.t('Replace')} onFocus={() => isCurrent() || search()} />
+      <Field name="replacement" label={l10n.t('Replace')} />
       {/* This writes the listed results, so it is disabled once the query differs from them. */}
       <Button
         class="replace"

@@ -127,6 +127,14 @@ export const subtrees = (scene: () => Scene) =>
       await added.filter({ hasText: 'host=zk1.new' }).waitFor();
       await results.row('/app/cache').getByRole('checkbox').uncheck();
       await form().getByText('1 znode will change.').waitFor();
+      // Enter after the replacement must not check the znode again. The next key shows it arrived.
+      await field('Replace').press('Enter');
+      await field('Replace').press('End');
+      await field('Replace').press('2');
+      await results.row('1: host=zk1 → zk1.new2').waitFor();
+      await field('Replace').press('Backspace');
+      await results.row('1: host=zk1 → zk1.new').waitFor();
+      await form().getByText('1 znode will change.').waitFor();
       await replaceAll().click();
       await expect.poll(() => value('/app/db')).toBe('host=zk1.new\nport=2181\n');
       expect(await value('/app/cache')).toBe('hosts=zk1,zk2\n');
