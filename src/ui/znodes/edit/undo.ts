@@ -190,7 +190,7 @@ async function reportNothingToUndo(
   ui.notify({
     severity: 'warning',
     message: l10n.t(
-      'Nothing was undone, because {0} was modified after your change. Your earlier value is on the left.',
+      'Nothing was undone, because {0} was modified after your change. Your earlier value is on the right.',
       displayName(first.path),
     ),
     actions: [{ label: l10n.t('Restore Anyway'), command: Commands.znodeRestoreValue, argument }],

@@ -421,7 +421,7 @@ describe('the delete command', () => {
     await undoLastChange(all);
     expect(user.notices[1]).toMatchObject({ severity: 'warning' });
     expect(user.notices[1]?.message).toMatch(
-      /Nothing was undone.*\/leaf was modified after your change/,
+      /Nothing was undone.*\/leaf was modified after your change.*on the right/,
     );
     const argument = { connectionId: 'dev', path: '/leaf' };
     expect(user.notices[1]?.actions).toMatchObject([{ label: 'Restore Anyway', argument }]);
