@@ -83,8 +83,7 @@ export async function askForRing(services: Services, config?: vscode.TextDocumen
   }
   const questions = new RingQuestions(createQuestionContext(services, RingFolder.forWindow()));
   const members =
-    (await findSuitableZnode(services, selection.current)) ??
-    (await questions.chooseMembers((id) => selection.suggestPath(id)));
+    (await findSuitableZnode(services, selection.current)) ?? (await questions.chooseMembers());
   if (members && 'path' in members) await openZnodeRing(services, members);
   else if (members) openRing(services, members);
 }

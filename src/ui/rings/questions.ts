@@ -39,13 +39,8 @@ export interface QuestionContext extends Pick<Services, 'ui'> {
 export class RingQuestions {
   constructor(private readonly context: QuestionContext) {}
 
-  /**
-   * Prompts for a new ring's servers. Returns undefined if no file is chosen.
-   * @param pathIn returns the znode path to suggest for a connection
-   */
-  async chooseMembers(
-    pathIn: (connectionId: string) => string | undefined,
-  ): Promise<RingMembers | undefined> {
+  /** Prompts for a new ring's servers. Returns undefined if no file is chosen. */
+  async chooseMembers(): Promise<RingMembers | undefined> {
     const { ui } = this.context;
     const title = l10n.t('Show Hash Ring');
     const example = '[{"address":"10.0.0.1:11211"}]';
@@ -58,7 +53,7 @@ export class RingQuestions {
         { label: l10n.t('Typed List'), detail: '10.0.0.1:11211, 10.0.0.2:11211', value: 'list' },
       ],
     });
-    if (from === 'znode') return this.chooseZnode(title, pathIn);
+    if (from === 'znode') return this.chooseZnode(title);
     if (from === 'list') return { servers: await this.typeServers(title) };
     const file = await ui.pickFile({ title, action: l10n.t('Show Ring') });
     return file === undefined ? undefined : this.readMembers(file);
@@ -80,7 +75,6 @@ export class RingQuestions {
 
   private async chooseZnode(
     title: string,
-    pathIn?: (connectionId: string) => string | undefined,
   ): Promise<{ connection: string; path: string } | undefined> {
     const { ui } = this.context;
     const session = await this.context.chooseSession();
@@ -88,7 +82,6 @@ export class RingQuestions {
     const path = await ui.input({
       title,
       prompt: l10n.t('The path of the znode, such as /services/cache'),
-      value: pathIn?.(session.id) ?? '',
       validate: (text) => validateZnodePath(text),
     });
     return { connection: session.id, path };

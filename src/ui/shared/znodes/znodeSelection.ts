@@ -87,12 +87,6 @@ export class ZnodeSelection {
     return [...this.context.selected().slice(0, 1), ...this.edited(undefined)];
   }
 
-  /** Returns the selected or edited path in a connection, as the default for a path prompt. */
-  suggestPath(connectionId: string): ZPath | undefined {
-    const locations = [...this.context.selected(), ...this.edited(undefined)];
-    return locations.find((location) => location.connectionId === connectionId)?.path;
-  }
-
   private async choose(
     args: readonly unknown[],
     selected: readonly ZnodeLocation[],

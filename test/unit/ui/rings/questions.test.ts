@@ -59,11 +59,6 @@ describe('choosing the servers of a new ring', () => {
       { connection: 'local', path: '/a' },
     ],
     [
-      'suggests the selected znode',
-      [{ pick: 'Children of a Znode' }, 'accept'],
-      { connection: 'local', path: '/selected' },
-    ],
-    [
       'accepts a typed list',
       [{ pick: 'Typed List' }, { type: 'a:x', refused: /"a:x"/ }, { type: 'a:1=2 b:1' }],
       { servers: [{ address: 'a:1', weight: 2 }, { address: 'b:1' }] },
@@ -85,13 +80,13 @@ describe('choosing the servers of a new ring', () => {
     ],
   ])('%s', async (_, answers, members) => {
     const { ui, ask } = questions(answers);
-    expect(await ask.chooseMembers(() => '/selected')).toEqual(members);
+    expect(await ask.chooseMembers()).toEqual(members);
     ui.finish();
   });
 
   it('rejects a file that is not a JSON server list', async () => {
     const { ask } = questions([{ pick: 'JSON File' }, { file: '/other/keys.txt' }]);
-    await expect(ask.chooseMembers(() => '/selected')).rejects.toThrow();
+    await expect(ask.chooseMembers()).rejects.toThrow();
   });
 });
 
