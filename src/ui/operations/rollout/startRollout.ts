@@ -19,7 +19,7 @@ import { previewRollout } from '../../../services/operations/rollout/preview';
 import type { Resize } from '../../../services/operations/rollout/resize';
 import { listWays } from '../../../services/operations/rollout/ways';
 import { Commands } from '../../shared/host/contributions';
-import { chooseSession } from '../../shared/prompts/chooseSession';
+import { chooseRealSession, chooseSession } from '../../shared/prompts/chooseSession';
 import type { Decision } from '../../shared/prompts/prompter';
 import type { Services } from '../../shared/services';
 import {
@@ -60,7 +60,11 @@ type Answer = 'start' | 'servers' | 'health' | 'gone' | 'access';
 export async function startRollout(services: Services, choices: RolloutChoices): Promise<void> {
   const { sessions, connections, rollouts } = services;
   const { isResize, only } = choices;
-  const session = await chooseSession(services, choices.connectionId);
+  // The sandbox can restart, but it has no config files to change.
+  const session = await (isResize ? chooseRealSession : chooseSession)(
+    services,
+    choices.connectionId,
+  );
   const sampler = session && (await services.samplers.get()).of(session.id);
   if (!session || !sampler) return;
   const connectionId = session.id;
@@ -82,8 +86,9 @@ export async function startRollout(services: Services, choices: RolloutChoices):
   const registered = rollouts.ownServers.get(connectionId);
   const own = registered?.connectString === sampler.route.connectString ? registered : undefined;
   const readMembers = () => check((signal) => readMemberListing({ sampler, signal }));
+  const namedTitle = l10n.t('{0}: {1}', title, displayName(profile.name));
   const request = isResize
-    ? (choices.request ?? (await askChange(ui, title, await readMembers(), !!own)))
+    ? (choices.request ?? (await askChange(ui, namedTitle, await readMembers(), !!own)))
     : undefined;
   const prepare = (mayProbe = false) => {
     const writer = mayProbe && !isReadOnly ? session.writer : undefined;

@@ -1,6 +1,8 @@
 import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
+import { isSaved } from '../../../domain/znodes/connection/protection';
 import type { Session, Sessions } from '../../../zk/sessions';
+import { Commands } from '../host/contributions';
 import type { ConnectionLookup } from '../znodes/target';
 import type { ZnodeSelection } from '../znodes/znodeSelection';
 import type { Prompter } from './prompter';
@@ -35,4 +37,38 @@ export async function chooseSession(
       value: session,
     })),
   });
+}
+
+/** Whether a connection leads to real servers, unlike the sandbox and data folders. */
+export function hasRealServers(connections: ConnectionLookup, connectionId: string): boolean {
+  return isSaved({ origin: connections.find(connectionId)?.origin ?? 'user' });
+}
+
+/** Tells the user that a command needs real servers, and how to get some. */
+export function offerRealServers(ui: Pick<Prompter, 'notify'>): void {
+  ui.notify({
+    severity: 'info',
+    message: l10n.t(
+      'This needs real servers. Connect to an ensemble, or start a local one from a plan.',
+    ),
+    actions: [{ label: l10n.t('Connect…'), command: Commands.connectionChoose }],
+  });
+}
+
+/**
+ * Like {@link chooseSession}, but only among the sessions with real servers. If none is open, it
+ * offers to connect and returns undefined.
+ */
+export async function chooseRealSession(
+  choices: SessionChoices & { readonly ui: Pick<Prompter, 'notify'> },
+  connectionId?: string,
+): Promise<Session | undefined> {
+  const { connections, selection, ui } = choices;
+  const real = choices.sessions.all().filter(({ id }) => hasRealServers(connections, id));
+  if (real.length === 0) {
+    offerRealServers(ui);
+    return undefined;
+  }
+  const sessions = { all: () => real, get: (id: string) => real.find((one) => one.id === id) };
+  return chooseSession({ sessions, connections, selection, ui }, connectionId);
 }

@@ -16,7 +16,7 @@ import type { SteppedOutcome } from '../../../../services/capacity/loadTest/runS
 import { executeLoadTest } from '../../../../services/capacity/loadTest/start';
 import { UsageStore } from '../../../../services/health/limits/usageStore';
 import { PlanCommands } from '../../../shared/host/contributions';
-import { chooseSession } from '../../../shared/prompts/chooseSession';
+import { chooseRealSession } from '../../../shared/prompts/chooseSession';
 import { withProgressNotification } from '../../../shared/prompts/progress';
 import type { Services } from '../../../shared/services';
 import { findPlanUri } from '../../../shared/znodes/planUri';
@@ -44,7 +44,7 @@ export async function loadTest(services: Services, target: unknown): Promise<voi
   const stepped = facts && designSteppedTest(facts);
   const test = stepped ?? BURST;
   const { ui, connections, extensionUri, usageFolder } = services;
-  const connectionId = named ?? (await chooseSession(services))?.id;
+  const connectionId = named ?? (await chooseRealSession(services))?.id;
   if (connectionId === undefined) return;
   const requireAllowed = (): string => {
     const profile = connections.find(connectionId);
