@@ -164,7 +164,7 @@ function Overview() {
         title={title}
         detail={[...advice, ...facts].join(' · ')}
       >
-        {connection === 'live' && (
+        {connection === 'live' && status.hasServers && (
           <ActionButton
             {...(nextStep?.asksForLog && { look: 'primary' })}
             message={{ type: 'readLogs' }}

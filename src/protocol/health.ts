@@ -71,6 +71,8 @@ export interface HealthStatus {
   readonly facts: readonly string[];
   /** `past` is a data folder, which has no servers. `removed` can't be connected again. */
   readonly connection: 'live' | 'past' | 'closed' | 'removed';
+  /** Whether the servers are real. The sandbox's have no logs. */
+  readonly hasServers: boolean;
   readonly scan: 'never' | 'running' | 'done';
   readonly rollout: RolloutView | undefined;
   readonly tiles: readonly HealthTile[];

@@ -46,7 +46,9 @@ export interface AttachedPlan {
 export interface HealthControllerContext {
   readonly connectionId: string;
   /** Returns the connection's current name and state. */
-  readonly describeConnection: () => Pick<HealthStatus, 'connection'> & { readonly name: string };
+  readonly describeConnection: () => Pick<HealthStatus, 'connection' | 'hasServers'> & {
+    readonly name: string;
+  };
   readonly scan: ScanTask;
   /** The application findings that the tree keeps current. They show without a scan. */
   readonly treeFindings?: () => readonly Finding[];
@@ -196,7 +198,7 @@ export class HealthController implements Disposable {
   }
 
   private buildStatus(): HealthStatus {
-    const { name, connection } = this.context.describeConnection();
+    const { name, connection, hasServers } = this.context.describeConnection();
     const { source, scan, plan, markers, latest } = this;
     const current = source?.sampler.readings.at(-1);
     const reports = source && current ? [source.check.report] : [];
@@ -224,7 +226,10 @@ export class HealthController implements Disposable {
           ? l10n.t('paused while the window is in the background')
           : l10n.t('checking…')
         : describeVerdict(judged);
-    const readLogs = this.logs ? undefined : { text: l10n.t('Read the Logs'), asksForLog: true };
+    const readLogs =
+      !hasServers || this.logs?.wereRead
+        ? undefined
+        : { text: l10n.t('Read the Logs'), asksForLog: true };
     const counts = isWaiting ? undefined : describeProblemCounts(judged);
     const rollout = this.context.getRollout?.();
     const isRolling = rollout !== undefined && rollout.ending === undefined;
@@ -243,6 +248,7 @@ export class HealthController implements Disposable {
         ? [...(counts === undefined ? [] : [counts]), ...this.listFacts(current)]
         : [l10n.t('The data on this page is out of date.')],
       connection,
+      hasServers,
       scan: scan.state,
       rollout,
       tiles: buildTiles(source?.sampler.readings ?? [], shown),
@@ -261,7 +267,7 @@ export class HealthController implements Disposable {
     return [
       ...(current ? [l10n.t('Updated {0}', formatTime(current.sample.at, Date.now()))] : []),
       ...(scan.summary === undefined ? [] : [scan.summary]),
-      ...(this.logs ? [this.logs.summary] : []),
+      ...(this.logs?.wereRead ? [this.logs.summary] : []),
       ...(plan ? [plan.problem ?? l10n.t('compared with {0}', plan.file)] : []),
     ];
   }

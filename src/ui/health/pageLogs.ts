@@ -18,6 +18,11 @@ export class PageLogs {
     this.states = sample && listStates(sample);
   }
 
+  /** False if every attempt failed, or returned something other than a ZooKeeper log. */
+  get wereRead(): boolean {
+    return this.logs.logs.some(({ problem }) => problem === undefined);
+  }
+
   get summary(): string {
     return l10n.t('logs read at {0}', formatTime(this.at, Date.now()));
   }

@@ -32,6 +32,7 @@ import { askFileToSave } from '../shared/host/focus';
 import { saveFile } from '../shared/host/saveFile';
 import { watchFile } from '../shared/host/watchFile';
 import { WebviewHost } from '../shared/host/webviewHost';
+import { hasRealServers } from '../shared/prompts/chooseSession';
 import type { Prompter } from '../shared/prompts/prompter';
 import type { Services } from '../shared/services';
 import { plainText } from '../shared/text/plainText';
@@ -100,6 +101,7 @@ export class HealthPanels {
         describeConnection: () => ({
           name: connections.find(connectionId)?.name ?? connectionId,
           connection: this.getConnectionState(connectionId),
+          hasServers: hasRealServers(connections, connectionId),
         }),
         scan: (signal, onProgress) => this.scan(connectionId, signal, onProgress),
         treeFindings: () => findings.get(connectionId, ROOT)?.findings ?? [],

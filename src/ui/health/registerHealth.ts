@@ -5,7 +5,7 @@ import { runOwnMove } from '../shared/host/attention';
 import { registerCommands } from '../shared/host/commands';
 import { Commands, HEALTH_VIEW } from '../shared/host/contributions';
 import { mayTakeFocus, showOrOffer } from '../shared/host/focus';
-import { chooseSession } from '../shared/prompts/chooseSession';
+import { chooseSession, hasRealServers, offerRealServers } from '../shared/prompts/chooseSession';
 import type { Services } from '../shared/services';
 import { findPlanUri } from '../shared/znodes/planUri';
 import { getConnectionId } from '../shared/znodes/znodeLocation';
@@ -57,6 +57,7 @@ export function registerHealth(services: Services): vscode.Disposable {
     [Commands.healthReadLogs]: async (target?: { readonly askAgain?: boolean }) => {
       const connectionId = getConnectionId(target) ?? (await chooseConnectionId());
       if (connectionId === undefined) return;
+      if (!hasRealServers(connections, connectionId)) return offerRealServers(ui);
       const { readConnectionLogs } = await import('./readLogs');
       const page = await runOwnMove(async () => (await panels.get()).show(connectionId));
       page.controller.explain(await readConnectionLogs(services, connectionId, target?.askAgain));

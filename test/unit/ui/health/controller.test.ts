@@ -27,7 +27,11 @@ function opened(
   treeFindings: readonly Finding[] = [],
 ) {
   const posted: ToHealthPage[] = [];
-  const state = { name: 'Local', connection: 'live' as HealthStatus['connection'] };
+  const state = {
+    name: 'Local',
+    connection: 'live' as HealthStatus['connection'],
+    hasServers: true,
+  };
   const rollout: { view?: RolloutView } = {};
   const window = { isFocused: true };
   const controller = new HealthController({
@@ -197,6 +201,18 @@ describe('HealthController', () => {
     expect(last().status.tone).not.toBe('healthy');
     expect(last().status.title).toMatch(/^Local: health unknown\. /);
     expect(last().status.nextStep?.text).toBe('Read the Logs');
+  });
+
+  test('still asks for the logs if none could be read', () => {
+    const { ensemble, controller, last } = opened();
+    ensemble.step({ lost: [0, 1, 2] });
+    const gap = { system: 'log', rule: 'messages', subject: 'zk1', reason: 'docker failed.' };
+    controller.explain({ logs: [{ file: 'zk2', problem: 'empty', programs: [] }], gaps: [gap] });
+    expect(last().status.facts.join()).not.toContain('logs read');
+    expect(last().status.nextStep?.text).toBe('Read the Logs');
+    expect(last().status.notChecked).toContainEqual({ subjects: ['zk1'], reason: gap.reason });
+    controller.explain({ logs: [{ file: 'zk2', problem: undefined, programs: [] }], gaps: [gap] });
+    expect(last().status.facts.join()).toContain('logs read at');
   });
 
   test("keeps a scan's findings across samples, and when the next scan is stopped", async () => {
