@@ -15,6 +15,8 @@ export interface OwnServers {
   /** Their addresses. If the connection is edited to lead elsewhere, they no longer apply. */
   readonly connectString: string;
   readonly driver: RolloutDriver;
+  /** Whether any of them still runs. */
+  readonly isRunning: () => boolean;
   /** The URI of the plan that they were started from. */
   readonly plan: string | undefined;
   /** Updates the connection after the members have changed. */

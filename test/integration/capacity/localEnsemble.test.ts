@@ -130,7 +130,7 @@ describe('a local ensemble', () => {
 
   /** Delays the first server, so the others elect a leader without it if they can. */
   async function othersAreReady({ title }: LocalProcess): Promise<void> {
-    if (title !== 'ZooKeeper 1') return;
+    if (title !== 'Server 1') return;
     await setImmediate();
     const others = [...processes.keys()].filter((other) => other.title !== title);
     await expect

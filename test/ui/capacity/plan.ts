@@ -182,7 +182,7 @@ export const plans = (scene: () => Pick<Scene, 'workbench'>) =>
         file(config),
         written.replace('=21811', `=${port}`).replace('=18081', `=${adminPort}`),
       );
-      await workbench.run('ZooKeeper: Start Local Ensemble…');
+      await workbench.run('ZooKeeper: Start or Stop Local Ensemble…');
       await workbench.quickInput.title('Start Local Ensemble');
       await workbench.quickInput.pick('Servers in trial/local');
       // The notification center closes when the progress notification ends, so each poll reopens
@@ -247,4 +247,11 @@ export const plans = (scene: () => Pick<Scene, 'workbench'>) =>
       },
       240_000,
     );
+
+    longIt('stops the local ensemble, and disconnects from it', async () => {
+      const state = () => workbench.sideBar.description('Local ensemble');
+      await workbench.run('ZooKeeper: Start or Stop Local Ensemble…');
+      await workbench.quickInput.pick('Stop the servers in trial/local');
+      await expect.poll(state).toBe('not connected');
+    });
   });

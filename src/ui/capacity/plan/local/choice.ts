@@ -14,6 +14,14 @@ export interface LocalProcess extends CommandLine {
   readonly ensemble: string;
 }
 
+/** A running server process that this window started. */
+export interface RunningProcess {
+  readonly title: string;
+  readonly folder: string;
+  /** Stops the process and resolves when it has exited. */
+  readonly end: () => Promise<unknown>;
+}
+
 /** A set of config files for a local ensemble. If any has a problem, none of the servers is started. */
 export interface LocalSetup {
   readonly folder: string;
@@ -23,6 +31,8 @@ export interface LocalSetup {
 export interface ChoiceContext extends Pick<Services, 'ui'> {
   readonly setups: readonly LocalSetup[];
   readonly installations: readonly LocalInstallation[];
+  /** Lists the running processes of an ensemble. */
+  readonly running: (ensemble: string) => readonly RunningProcess[];
   /** Formats a path for display. */
   readonly shown: (path: string) => string;
   /** Returns the installation that contains the given `zkServer.sh`. */
@@ -39,15 +49,29 @@ export interface ServerLaunch {
 type Choice = PickItem<() => Promise<ServerLaunch[]>>;
 
 /**
- * Prompts for the ensemble to start and the ZooKeeper installation to use.
+ * Prompts for the ensemble to start and the ZooKeeper installation to use. If the user stops a
+ * running ensemble instead, there is nothing to launch.
  * @throws UserError if the selected config files aren't safe to run locally
  */
 export async function chooseLaunches(context: ChoiceContext): Promise<ServerLaunch[]> {
   const { ui } = context;
-  const items = context.setups.flatMap((setup) => buildItems(setup, context));
+  const items = context.setups.flatMap((setup) => [
+    ...buildItems(setup, context),
+    ...offerToStop(setup, context),
+  ]);
   const placeholder = l10n.t('Select how to start the servers');
   const choice = await ui.pick({ title: l10n.t('Start Local Ensemble'), placeholder, items });
   return choice();
+}
+
+function offerToStop({ folder }: LocalSetup, { running, shown }: ChoiceContext): Choice[] {
+  if (running(folder).length === 0) return [];
+  const value = async (): Promise<ServerLaunch[]> => {
+    await Promise.all(running(folder).map(({ end }) => end()));
+    return [];
+  };
+  const label = l10n.t('Stop the servers in {0}', shown(folder));
+  return [{ label, detail: l10n.t('Their data is kept.'), icon: 'debug-stop', value }];
 }
 
 function buildItems({ folder, servers }: LocalSetup, context: ChoiceContext): Choice[] {
@@ -89,7 +113,8 @@ export function toLaunch(
   installation: LocalInstallation,
 ): ServerLaunch {
   const { folder, id } = server;
-  const title = id === '' ? l10n.t('ZooKeeper') : l10n.t('ZooKeeper {0}', id);
+  // The list of terminals shows only about eight characters.
+  const title = id === '' ? l10n.t('ZooKeeper') : l10n.t('Server {0}', id);
   return {
     process: { ...installation.command(`${folder}/zoo.cfg`), title, folder, ensemble },
     server,

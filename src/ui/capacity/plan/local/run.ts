@@ -83,11 +83,18 @@ export async function runLocalEnsemble(
     installationAt: installationFromScript,
   });
   const [first] = launches;
-  if (!first) return;
+  if (!first) return disconnectStopped(rollouts, connections);
   const publish = async (connectString: string): Promise<string> => {
     const id = await ensureProfile(connections, connectString);
     const driver = localDriver(first);
-    rollouts.ownServers.set(id, { connectString, driver, plan: plan?.toString(), afterResize });
+    const isRunning = (): boolean => running(first.process.ensemble).length > 0;
+    rollouts.ownServers.set(id, {
+      connectString,
+      driver,
+      isRunning,
+      plan: plan?.toString(),
+      afterResize,
+    });
     return id;
   };
   const afterResize = async ({ change, clientAddresses }: Resize): Promise<void> => {
@@ -111,6 +118,17 @@ export async function runLocalEnsemble(
       },
     ],
   });
+}
+
+/** Closes the connections to stopped ensembles, which would otherwise keep trying to reconnect. */
+async function disconnectStopped(
+  { ownServers }: Services['rollouts'],
+  connections: Services['connections'],
+): Promise<void> {
+  for (const [connectionId, { isRunning }] of ownServers) {
+    if (!isRunning() && connections.find(connectionId))
+      await vscode.commands.executeCommand(Commands.connectionDisconnect, { connectionId });
+  }
 }
 
 /**

@@ -16,19 +16,9 @@ import type { Services } from '../../../shared/services';
 import { type ChoiceContext, chooseLaunches, type LocalProcess, type ServerLaunch } from './choice';
 import { type LocalServer, parseServerEntries } from './setup';
 
-/** A running server process that this window started. */
-export interface RunningProcess {
-  readonly title: string;
-  readonly folder: string;
-  /** Stops the process and resolves when it has exited. */
-  readonly end: () => Promise<unknown>;
-}
-
 export interface LocalStartContext extends ChoiceContext, Pick<Services, 'withProgress'> {
   /** Starts the process and resolves with its exit code. Rejects if it can't be started. */
   readonly run: (process: LocalProcess) => Promise<number | undefined>;
-  /** Lists the running processes of an ensemble. */
-  readonly running: (ensemble: string) => readonly RunningProcess[];
   /**
    * Queries the status of the ZooKeeper server on a loopback port. Resolves to undefined if there
    * is none.
@@ -44,10 +34,11 @@ const TIMEOUT_MS = 90_000;
 const POLL_INTERVAL_MS = 300;
 const MAX_ZXID = 2n ** 63n;
 
-/** Starts a local ensemble, waits until it is serving, and returns its servers. */
+/** Starts a local ensemble, waits until it is serving, and returns its servers, or none if the user stops it. */
 export async function startLocal(context: LocalStartContext): Promise<readonly ServerLaunch[]> {
   const { withProgress } = context;
   const starts = await chooseLaunches(context);
+  if (starts.length === 0) return starts;
   const ready = await stopOutdatedServers(starts, context);
   const groups = await groupByStartOrder(starts, ready, context);
   const waiting = l10n.t(

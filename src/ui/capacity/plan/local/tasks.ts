@@ -1,6 +1,5 @@
 import * as vscode from 'vscode';
-import type { LocalProcess } from './choice';
-import type { RunningProcess } from './startLocal';
+import type { LocalProcess, RunningProcess } from './choice';
 
 const SOURCE = 'Workbench for Apache ZooKeeper';
 

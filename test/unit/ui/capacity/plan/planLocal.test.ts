@@ -201,7 +201,7 @@ describe('starting a local ensemble', () => {
     expect((await outcome).map(({ server }) => server.port)).toEqual([21_811, 21_812, 21_813]);
     expect(started).toHaveLength(3);
     expect(started[1]).toEqual({
-      title: 'ZooKeeper 2',
+      title: 'Server 2',
       folder: '/w/local/server.2',
       program: '/zk/zkServer.sh',
       args: ['start-foreground', '/w/local/server.2/zoo.cfg'],
@@ -233,6 +233,18 @@ describe('starting a local ensemble', () => {
     );
   });
 
+  it('offers to stop the servers that are running, and then starts none', async () => {
+    const ended: string[] = [];
+    const running = () =>
+      ['1', '3'].map((id) => ({
+        title: `Server ${id}`,
+        folder: `/w/local/server.${id}`,
+        end: () => Promise.resolve(ended.push(id)),
+      }));
+    const { outcome, started } = run([{ pick: 'Stop the servers in /w/local' }], { running });
+    expect([await outcome, started, ended]).toEqual([[], [], ['1', '3']]);
+  });
+
   it('prompts for the zkServer.sh of another installation', async () => {
     const other = { pick: 'Servers in /w/local, using another installation…' };
     const elsewhere = run([other, { file: undefined }, other, { file: '/x/zkServer.sh' }]);
@@ -246,9 +258,9 @@ describe('starting a local ensemble', () => {
       run: ({ title }: LocalProcess) => (title.endsWith('2') ? Promise.resolve(code) : never),
     });
     const exited = run([{ pick: 'Servers in /w/local' }], endsAt(1));
-    await expect(exited.outcome).rejects.toThrow(/^ZooKeeper 2 exited with code 1 before/);
+    await expect(exited.outcome).rejects.toThrow(/^Server 2 exited with code 1 before/);
     const other = run([{ pick: 'Servers in /w/local' }], endsAt(undefined));
-    await expect(other.outcome).rejects.toThrow(/^ZooKeeper 2 was stopped before/);
+    await expect(other.outcome).rejects.toThrow(/^Server 2 was stopped before/);
   });
 
   it('starts the remaining servers once the majority with data has a leader, even if the user stops waiting', async () => {
@@ -270,7 +282,7 @@ describe('starting a local ensemble', () => {
     await expect(run([{ pick: 'Servers in /w/local' }], more, stop).outcome).rejects.toThrow(
       /abort/i,
     );
-    await expect.poll(() => started).toEqual(['ZooKeeper 1', 'ZooKeeper 3', 'ZooKeeper 2']);
+    await expect.poll(() => started).toEqual(['Server 1', 'Server 3', 'Server 2']);
   });
 
   it('rejects when the user stops waiting, but leaves the servers running', async () => {
