@@ -76,7 +76,7 @@ function exists(db: Database, client: Client, r: JuteReader): WriteReply {
   if (path.includes('\0')) throw new ZkError('BadArguments', 'a path must not contain NUL');
   if (watch) db.watches.data.add(path, client, 'oneShot');
   const stat = buildStat(existingZnode(db.tree, path));
-  client.stats.readSizes.add(path, 0);
+  client.stats.addReads(path, 0);
   return (w) => writeStat(w, stat);
 }
 
@@ -178,7 +178,7 @@ export function getReadableZnode(
 ): Znode {
   const node = existingZnode(db.tree, path);
   requirePermission(node.acl, permissions, identities);
-  stats.readSizes.add(path, node.data.length);
+  stats.addReads(path, node.data.length);
   return node;
 }
 
@@ -240,7 +240,7 @@ function runMultiRead(
     try {
       const node = existingZnode(db.tree, path);
       requirePermission(node.acl, PERMISSIONS.read, caller.identities);
-      caller.stats.readSizes.add(path, node.data.length);
+      caller.stats.addReads(path, node.data.length);
       replies.push((w) =>
         writeResult(w, opCode, () => {
           if (opCode === OpCode.getChildren) return writeStrings(w, node.children ?? []);

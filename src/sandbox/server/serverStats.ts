@@ -39,6 +39,9 @@ export class NamespaceSizes extends Map<string, Summary> {
   }
 }
 
+/** `DataTree.STAT_OVERHEAD_BYTES`. */
+const STAT_BYTES = 68;
+
 /** One server's counters since it started. Latencies are in ms. */
 export class ServerStats {
   readonly all = new Summary();
@@ -52,6 +55,11 @@ export class ServerStats {
 
   /** @param startedAt milliseconds since the epoch */
   constructor(readonly startedAt: number) {}
+
+  /** A real server counts the path and the stat too, so that even an empty znode costs bytes. */
+  addReads(path: string, dataBytes: number, times = 1): void {
+    this.readSizes.add(path, path.length + dataBytes + STAT_BYTES, times);
+  }
 
   addRequests(ms: number, isWrite: boolean, times = 1): void {
     this.all.add(ms, times);

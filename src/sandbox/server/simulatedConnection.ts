@@ -54,7 +54,7 @@ export class SimulatedConnection implements ReportedConnection {
     this.polls += due;
     if (mode === undefined) return;
     this.count(false, due);
-    stats.readSizes.add(path, db.tree.get(path)?.data.length ?? 0, due);
+    stats.addReads(path, db.tree.get(path)?.data.length ?? 0, due);
   }
 
   /** Moves to the next serving server in this client's own order, as real clients do. */

@@ -1,8 +1,9 @@
 import fc from 'fast-check';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { OPEN_ACL } from '../../../src/domain/znodes/acl';
 import type { ZPath } from '../../../src/domain/znodes/path';
 import type { ZnodeStat } from '../../../src/domain/znodes/stat';
+import { sendFourLetterWord } from '../../../src/zk/admin/fourLetterWords';
 import type { CreateMode } from '../../../src/zk/api/client';
 import { ZkError } from '../../../src/zk/api/errors';
 import { effort, seedFrom } from '../../tools/long';
@@ -279,3 +280,20 @@ test(`the sandbox responds to random operations like a real server (seed ${SEED}
   // run.
   expect(succeeded.size).toBeGreaterThanOrEqual(shared.length - 4);
 }, 900_000);
+
+test('counts the bytes of reading an empty znode as a real server does', async () => {
+  const simulated = await startTestSandbox(50, true);
+  onTestFinished(() => simulated.stop());
+  const [expected, actual] = await Promise.all(
+    [real, simulated].map(async (servers) => {
+      const [connectString = ''] = servers.connectString.split(',');
+      const { client } = await connected(connectString);
+      await client.create('/empty' as ZPath, new Uint8Array());
+      await client.getData('/empty' as ZPath);
+      const port = Number(connectString.split(':')[1]);
+      const metrics = await sendFourLetterWord('127.0.0.1', port, 'mntr');
+      return /sum_empty_read_per_namespace\s(\d+)/.exec(metrics)?.[1];
+    }),
+  );
+  expect([expected, actual]).toEqual(['74', '74']);
+});
