@@ -64,7 +64,7 @@ export function LoadBalance({ scenarios, scenario, chart, restart }: BalanceStat
   );
 }
 
-function Restart({ level, title, reasons, heldZnodes, note }: RestartAnswer) {
+function Restart({ level, title, reasons, heldZnodes, moreHeld, note }: RestartAnswer) {
   return (
     <div class="restart" data-tone={TONES[level]}>
       <h2 aria-live="polite">{title}</h2>
@@ -82,6 +82,7 @@ function Restart({ level, title, reasons, heldZnodes, note }: RestartAnswer) {
               <RevealLink link={znode} /> <span class="note">{znode.kind}</span>
             </div>
           ))}
+          {moreHeld > 0 && <div class="note">{l10n.t('and {0} more', moreHeld)}</div>}
         </Disclosure>
       )}
       <p class="note">{note}</p>

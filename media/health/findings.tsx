@@ -126,7 +126,7 @@ function NextStep(finding: Finding) {
   if (planFix) {
     return (
       <ActionButton message={{ type: 'updatePlan', fix: planFix }}>
-        {l10n.t('Set {0} to {1} (measured)', planFix.field, planFix.value)}
+        {l10n.t('Set {0} to {1} in the Plan', planFix.field, planFix.value)}
       </ActionButton>
     );
   }

@@ -189,7 +189,8 @@ export function FindingRow(props: FindingRowProps) {
   const { id, rule, tone, severity, title, detail, count = 1, action, children } = props;
   const heading = (
     <>
-      <strong>{title}</strong> {count > 1 && <span class="count">×{count}</span>}
+      <strong>{title}</strong>{' '}
+      {count > 1 && <span class="count">{l10n.t('+{0} more', count - 1)}</span>}
     </>
   );
   return (

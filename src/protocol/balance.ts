@@ -26,6 +26,8 @@ export interface RestartAnswer {
   readonly title: string;
   readonly reasons: readonly { readonly level: RestartLevel; readonly text: string }[];
   readonly heldZnodes: readonly (ZnodeLink & { readonly kind: string })[];
+  /** How many held znodes are not listed. */
+  readonly moreHeld: number;
   /** The assumptions of the prediction, and how old its data is. */
   readonly note: string;
 }

@@ -103,9 +103,6 @@ export function toRestartAnswer(
     unknown: l10n.t('It is unknown whether {0} can be restarted safely', name),
   };
   const notes = [
-    ...(heldZnodes.length > MAX_HELD_ZNODES
-      ? [l10n.t('{0} more znodes are held.', formatCount(heldZnodes.length - MAX_HELD_ZNODES))]
-      : []),
     ...(readAt === undefined ? [] : [l10n.t('Locks and leaderships are as of {0}.', readAt)]),
     ...(steps.length > 1
       ? [l10n.t('Restart one server at a time, and wait until it is in sync again.')]
@@ -122,6 +119,7 @@ export function toRestartAnswer(
       ...toLink(path),
       kind: isGuess ? l10n.t('first in its sequence, so possibly a lock') : kinds[kind],
     })),
+    moreHeld: Math.max(0, heldZnodes.length - MAX_HELD_ZNODES),
     note: sentences(notes),
   };
 }

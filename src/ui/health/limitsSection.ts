@@ -297,9 +297,12 @@ function describeNearest(
   const picture = chart ? { trend: chart.history.map(({ value }) => value) } : { bars: [share] };
   const mark = (detail: string): string =>
     basis === 'assumed' ? l10n.t('{0} ({1})', detail, describeBasis(basis)) : detail;
-  // A limit that we can't measure may be close.
-  const none = limits.some(isUnknownLimit) ? l10n.t('None seen') : l10n.t('None close');
-  if (!isClose(limit)) return { value: none, detail: mark(use), ...picture };
+  if (!isClose(limit)) {
+    // A limit that we can't measure may be closer.
+    const unknown = limits.filter(isUnknownLimit).length;
+    const detail = unknown > 0 ? l10n.t('{0}; {1} unknown', mark(title), unknown) : mark(title);
+    return { value: text.share, detail, ...picture };
+  }
   const isDated = share < 1 && days !== undefined;
   return {
     value: isDated ? formatDays(days) : text.share,

@@ -130,7 +130,7 @@ export const healthPage = (scene: () => HealthScene) =>
       await button('Scan Znodes').click();
       await finding('large-value').waitFor();
       const row = finding('provider-persistent');
-      await expect.poll(() => row.locator('.count').allInnerTexts()).toEqual(['×4']);
+      await expect.poll(() => row.locator('.count').allInnerTexts()).toEqual(['+3 more']);
       await page()
         .locator('details[open] > summary')
         .evaluateAll((all: { click(): void }[]) => all.forEach((one) => one.click()));
@@ -185,7 +185,7 @@ export const healthPage = (scene: () => HealthScene) =>
       await button('Check Ensemble').click();
       await page().getByText(`compared with ${PLAN}`).waitFor();
       await finding('ensemble-too-small').first().waitFor();
-      await button('Set ensemble.voters to 3 (measured)').click();
+      await button('Set ensemble.voters to 3 in the Plan').click();
       await workbench.tab(PLAN).and(workbench.page.locator('.dirty.active')).waitFor();
       await workbench.run('File: Save');
       // The file changes before VS Code has finished saving, so wait for the tab.

@@ -76,7 +76,9 @@ export const limits = (scene: () => Scene) =>
 
     it('answers with one click on a connection, without a plan', async () => {
       await workbench.inlineAction(workbench.row(NAME), 'Show Health');
-      await expect.poll(() => text('[data-tile="limit"]')).toMatch(/^Nearest limit None seen/);
+      await expect
+        .poll(() => text('[data-tile="limit"]'))
+        .toMatch(/^Nearest limit \S+% .*; \d+ unknown/);
       await unfold(workbench, 'limits', 'gaps');
       await expect.poll(() => text('[data-limit="heap"]')).toMatch(/estimated .* measured/);
       await expect.poll(() => text('li[data-limit="throughput"]')).toMatch(/Load Test…$/);

@@ -206,7 +206,7 @@ function connectionsPerAddress(context: Context): LimitDefinition {
     limit: lowest === Infinity ? 'none' : (measured(lowest) ?? assumed(DEFAULTS.maxClientCnxns)),
     note: sentences(
       l10n.t(
-        "The busiest address's total connections, against maxClientCnxns. Restarts can move them all to one server.",
+        'This counts the address’s connections to all servers, because restarts can move them all to one. maxClientCnxns applies per server.',
       ),
       ...(lowest === undefined ? adviseAllowing(context, 'conf') : []),
       ...(isListed ? [] : adviseAllowing(context, 'cons')),

@@ -275,10 +275,14 @@ describe('the forecast of the limits', () => {
       toLimitsView(limits, report).tile;
     const { limits, report } = assess();
     expect(toLimitsView(limits, report).tile).toMatchObject({
-      value: 'None seen',
+      value: '19%',
+      detail: 'File descriptors; 3 unknown',
       tone: undefined,
     });
-    expect(toLimitsView(limits.slice(0, 1), report).tile.value).toBe('None close');
+    expect(toLimitsView(limits.slice(0, 1), report).tile).toMatchObject({
+      value: '19%',
+      detail: 'File descriptors',
+    });
     const tile = tileOf(assess({ history: historyOf('daily', 28, growing(19.5)) }));
     expect(tile).toMatchObject({ value: '20 days', tone: 'warning' });
     expect(tile.detail).toMatch(/^File descriptors, \d+% used$/);
