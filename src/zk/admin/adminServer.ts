@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { request, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { messageOf } from '../../base/assert';
 import { isObject } from '../../base/json';
@@ -8,6 +7,7 @@ import { formatHost, type HostPort } from '../api/connectString';
 import { ServerCommandError } from '../api/serverCommandError';
 import {
   readStream,
+  requestOn,
   exchange,
   connectionLostError,
   type ServerCommandOptions,
@@ -135,19 +135,13 @@ async function sendHttp(
   command: string,
   maxBytes: number | undefined,
 ): Promise<HttpReply> {
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    const sent = request(
-      {
-        createConnection: () => socket,
-        host,
-        port,
-        path: `/commands/${command}`,
-        headers: { accept: 'application/json', connection: 'close' },
-      },
-      resolve,
-    );
-    sent.on('error', (cause) => reject(classifyHttpError(cause, formatHost({ host, port }))));
-    sent.end();
+  const response = await requestOn(socket, {
+    host,
+    port,
+    path: `/commands/${command}`,
+    headers: { accept: 'application/json', connection: 'close' },
+  }).catch((cause: unknown) => {
+    throw classifyHttpError(cause as Error, formatHost({ host, port }));
   });
   const body = await readStream(response, maxBytes);
   // Without a Content-Length, the HTTP parser treats a connection reset as the end of the body.

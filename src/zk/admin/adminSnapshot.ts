@@ -1,6 +1,5 @@
 import { createWriteStream } from 'node:fs';
 import { rename } from 'node:fs/promises';
-import { request, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -10,7 +9,7 @@ import { formatHost, type HostPort } from '../api/connectString';
 import { ServerCommandError } from '../api/serverCommandError';
 import { classifyFailure } from '../transport/classifyFailure';
 import { dial, type DialOptions } from '../transport/dial';
-import { readStream } from './serverExchange';
+import { readStream, requestOn } from './serverExchange';
 
 export interface SnapshotOptions extends Pick<DialOptions, 'tls' | 'addressMap' | 'signal'> {
   /**
@@ -64,17 +63,11 @@ export async function saveSnapshot(
       throw new ServerCommandError('ConnectionFailed', message, { cause });
     });
   try {
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      request({
-        createConnection: () => socket,
-        ...server,
-        path: '/commands/snapshot?streaming=true',
-        headers: { authorization, connection: 'close' },
-        signal,
-      })
-        .on('response', resolve)
-        .on('error', reject)
-        .end();
+    const response = await requestOn(socket, {
+      ...server,
+      path: '/commands/snapshot?streaming=true',
+      headers: { authorization, connection: 'close' },
+      signal,
     });
     const zxid = /^0x([0-9a-f]{1,16})$/.exec(String(response.headers['last_zxid']))?.[1];
     if (response.statusCode !== 200 || zxid === undefined) {

@@ -1,3 +1,4 @@
+import { ClientRequest, type IncomingMessage, type RequestOptions } from 'node:http';
 import type { Socket } from 'node:net';
 import { messageOf } from '../../base/assert';
 import { abortable } from '../../base/async';
@@ -76,6 +77,19 @@ async function open(
       cause,
     });
   }
+}
+
+/**
+ * Sends a GET request on an open socket, and resolves once the response's headers have arrived.
+ * VS Code replaces `http.request` with a version that opens its own connection, which would bypass
+ * our tunnel and TLS, so this uses the class behind it.
+ */
+export function requestOn(socket: Socket, options: RequestOptions): Promise<IncomingMessage> {
+  return new Promise((resolve, reject) => {
+    new ClientRequest({ ...options, createConnection: () => socket }, resolve)
+      .on('error', reject)
+      .end();
+  });
 }
 
 function describeFailure(server: HostPort, cause: unknown): string {
