@@ -148,7 +148,7 @@ export const FAULTS = {
     },
   },
   'cut link': { apply: (lab, n, other) => lab.block(n, [other]) },
-  partition: { apply: (lab, n) => lab.block(n, THREE) },
+  partition: { rule: 'election-port', apply: (lab, n) => lab.block(n, THREE) },
   'no file descriptors': {
     rule: 'file-limit',
     async apply(lab, n) {
