@@ -393,6 +393,26 @@ describe('saving znodes', () => {
     }
   });
 
+  it('still knows VS Code’s final newline after a canceled save and more typing', async () => {
+    await setting('files.insertFinalNewline', true);
+    try {
+      await zookeeper.kazoo.create('/retried');
+      await zookeeper.kazoo.create('/retried/port', '80');
+      const document = await open('/retried/port');
+      await type(document, '8080');
+      await answerDialogs([undefined], () => document.save());
+      assert.equal(document.getText(), '8080\n');
+      const [again = ''] = await answerDialogs([undefined], () => document.save());
+      assert.match(again, /final newline/);
+      await type(document, '8081\n');
+      await answerDialogs(['Save as Typed'], () => document.save());
+      assert.equal(await serverText('/retried/port'), '8081');
+    } finally {
+      await setting('files.insertFinalNewline', undefined);
+      await vscode.commands.executeCommand('zookeeperWorkbench.save.resetChoices');
+    }
+  });
+
   it('does not mistake another extension’s save action for typing', async () => {
     await zookeeper.kazoo.create('/trimmed');
     await zookeeper.kazoo.create('/trimmed/config', 'a');

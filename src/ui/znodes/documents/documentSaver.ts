@@ -106,8 +106,11 @@ export class DocumentSaver extends DisposableOwner {
    * the wait for the server would be missed.
    */
   onStat(uri: vscode.Uri): void {
-    const announced = this.announced.get(uri.toString());
-    if (announced) announced.inRequest ??= startRequest();
+    const key = uri.toString();
+    const announced = this.announced.get(key);
+    if (!announced || announced.inRequest) return;
+    announced.inRequest = startRequest();
+    this.recent.get(key)?.onAttempt(announced.text);
   }
 
   /** Takes the pending save for a document when VS Code calls `writeFile`. */

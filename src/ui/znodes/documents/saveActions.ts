@@ -108,6 +108,8 @@ const SAVE_ACTION_WINDOW_MS = 250;
  */
 export class RecentTexts {
   private readonly texts: { readonly text: string; readonly at: number }[] = [];
+  /** The last attempt to save. If it failed, the document still has the on-save changes. */
+  private attempt: { readonly typed: string; readonly changed: string } | undefined;
 
   constructor(text: string) {
     this.texts.push({ text, at: 0 });
@@ -117,10 +119,26 @@ export class RecentTexts {
     if (text === this.texts.at(-1)?.text) return;
     this.texts.push({ text, at });
     if (this.texts.length > MAX_TEXTS) this.texts.shift();
+    // Once the user edits the end of the text, its newlines are theirs.
+    if (this.attempt && countFinalNewlines(text) !== countFinalNewlines(this.attempt.changed))
+      this.attempt = undefined;
   }
 
-  /** Returns the text as it was before the on-save actions ran. */
+  /** Records the text that the user tried to save, after the on-save actions have run. */
+  onAttempt(typed: string): void {
+    this.attempt = { typed, changed: this.texts.at(-1)?.text ?? typed };
+  }
+
+  /** Returns the text without the changes of this save's actions, and of a failed save before it. */
   asTyped(onSave: OnSave, now = performance.now()): string {
+    const { typed = '', changed } = this.attempt ?? {};
+    if (this.texts.at(-1)?.text === changed) return typed;
+    const text = this.undoActions(onSave, now);
+    const hasAddedNewline = changed && countFinalNewlines(changed) > countFinalNewlines(typed);
+    return hasAddedNewline ? text.replace(/\r?\n$/, '') : text;
+  }
+
+  private undoActions(onSave: OnSave, now: number): string {
     const [last, ...earlier] = this.texts.toReversed();
     let { text, at } = last ?? { text: '', at: 0 };
     for (const before of earlier) {
@@ -137,6 +155,10 @@ export class RecentTexts {
     }
     return text;
   }
+}
+
+function countFinalNewlines(text: string): number {
+  return text.slice(text.trimEnd().length).split('\n').length - 1;
 }
 
 function equalsIgnoringWhitespace(a: string, b: string): boolean {

@@ -60,3 +60,17 @@ describe('the text before on-save actions', () => {
     expect(recent.asTyped({ ...NOTHING, finalLineEnd: true })).toBe('\n'.repeat(45));
   });
 });
+
+describe('after a failed save, the text as typed', () => {
+  test.each<[string, string[], string]>([
+    ['is what the user tried to save', [], 'ab  '],
+    ['still excludes the inserted newline after an edit', ['abc\n'], 'abc'],
+    ['keeps a newline that the user typed again', ['ab', 'ab\n'], 'ab\n'],
+    ['keeps the newlines of a new last line', ['ab\nc', 'ab\nc\n'], 'ab\nc\n'],
+  ])('%s', (_, edits, expected) => {
+    const recent = after('a', 'ab  ', 'ab', 'ab\n');
+    recent.onAttempt('ab  ');
+    for (const text of edits) recent.onChange(text, 0);
+    expect(recent.asTyped({ ...NOTHING, finalLineEnd: true }, 10_000)).toBe(expected);
+  });
+});
