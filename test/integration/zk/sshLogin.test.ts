@@ -1,9 +1,13 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { runServerCommand } from '../../../src/services/health/check/serverCommand';
+import { parseCons } from '../../../src/services/health/monitor/clients';
+import { prefixCloser } from '../../../src/services/operations/balance/closers';
 import { sendFourLetterWord } from '../../../src/zk/admin/fourLetterWords';
 import { logInToSsh } from '../../../src/zk/transport/ssh';
 import { longIt } from '../../tools/longIt';
@@ -70,6 +74,30 @@ longIt(
   90_000,
 );
 
+it('lets a server command skip a locked key, but not accept a new host key', async () => {
+  const run = (...args: string[]) =>
+    runServerCommand(['ssh', ...args, 'echo done'], new AbortController().signal);
+  expect(await run('-i', join(ssh.folder, 'locked'), 'bastion')).toContain('done');
+  await expect(run('stranger')).rejects.toThrow('Host key verification failed');
+});
+
+/** Closes one connection through `ssh HOST`. As in the editor, there is no terminal. */
+function closeThrough(host: string) {
+  const servers = {
+    options: { timeoutMs: 5_000, now: Date.now, isAllowed: () => true },
+    serverAt: (address: string) => ({
+      address,
+      target: { host: '192.0.2.1', port: 2181 },
+      id: undefined,
+      isVoter: true,
+      ownPort: undefined,
+    }),
+  };
+  const clients = parseCons(' /192.0.2.2:1[1](queued=0,sid=0x1)', 's1');
+  const closer = prefixCloser(servers, ['setsid', '-w', 'ssh', host], ['192.0.2.1:2181']);
+  return closer.close(clients, () => Promise.resolve(true));
+}
+
 describe.runIf(hasPasswords)('with a password', () => {
   describe.each(['password', 'behind-password'])('for the host %s', (host) => {
     it('logs in', async () => {
@@ -88,6 +116,19 @@ describe.runIf(hasPasswords)('with a password', () => {
       await expect.poll(() => countInLog(GAVE_UP)).toBe(1);
       expect([countInLog('Failed password'), countInLog('Failed none')]).toEqual([failures, 0]);
     });
+
+    const run = (isAction: boolean) =>
+      runServerCommand(['ssh', host, 'true'], new AbortController().signal, { isAction });
+    it.each([
+      ['a log command', () => run(false)],
+      ['a restart command', () => run(true)],
+      ['a rebalance prefix', () => closeThrough(host)],
+    ])('sends no password for %s', async (_, act) => {
+      const error: unknown = await act().catch((reason: unknown) => reason);
+      await expect.poll(() => countInLog(GAVE_UP)).toBe(1);
+      expect(countInLog('Failed')).toBe(0);
+      expect(String(error)).toContain('ssh asks for a password or a code. Add your key');
+    });
   });
 
   it('says what to do without a terminal', async () => {
@@ -95,9 +136,24 @@ describe.runIf(hasPasswords)('with a password', () => {
     expect(stderr).toContain('asks for a password or a code. Run zkw in a terminal');
   });
 
+  it('sends no password from a restart command that is no longer waited for', async () => {
+    const pipe = join(ssh.folder, 'go');
+    await promisify(execFile)('mkfifo', [pipe]);
+    const stop = new AbortController();
+    const script = 'read line <"$0"; ssh behind-password true';
+    const run = runServerCommand(['sh', '-c', script, pipe], stop.signal, { isAction: true });
+    const writer = await open(pipe, 'w'); // resolves once the command is running
+    stop.abort();
+    await expect(run).rejects.toThrow('aborted');
+    await writer.close();
+    await expect.poll(() => countInLog(GAVE_UP)).toBe(1);
+    expect(countInLog('Failed')).toBe(0);
+  });
+
   it('uses an open ControlMaster, and leaves it running', async () => {
     const master = await runUntil('ssh -v -N shared', /password: /);
     await master.type(`${SSH_SECRET}\r`, /Entering interactive session/);
+    await runServerCommand(['ssh', '-J', 'shared', 'inner', 'true'], new AbortController().signal);
     const ask = vi.fn<() => Promise<undefined>>();
     await logInToSsh('ssh://shared', ask);
     const { client } = await connected(server.connectString, through('shared'));

@@ -14,6 +14,7 @@ import {
 } from '../../../domain/operations/balance/closeCommand';
 import { displayName } from '../../../domain/znodes/displayName';
 import { findProgram } from '../../../zk/transport/findProgram';
+import { prepareUnattended } from '../../../zk/transport/unattended';
 import { temporaryPath } from '../../files/privateFile';
 
 const PLACEHOLDER = /\{(host|id|action|servers)\}/g;
@@ -98,11 +99,15 @@ export async function runServerCommand(
   try {
     // The open handle still works, and no file is left behind if this process dies.
     await rm(path);
-    const child = spawn(await findProgram(program), args, {
+    const found = await findProgram(program);
+    const { env, release } = await prepareUnattended();
+    const child = spawn(found, args, {
+      env,
       stdio: ['ignore', file.fd, file.fd],
       detached: process.platform !== 'win32',
       windowsHide: true,
     });
+    child.once('close', () => void release());
     const [code, killedBy] = (await once(child, 'exit', {
       signal: AbortSignal.any([signal, overflow.signal]),
     }).finally(() => {

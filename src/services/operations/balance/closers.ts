@@ -20,6 +20,7 @@ import { excerpt } from '../../../zk/admin/serverText';
 import { formatHost, type HostPort } from '../../../zk/api/connectString';
 import { resolve } from '../../../zk/transport/dial';
 import { findProgram } from '../../../zk/transport/findProgram';
+import { prepareUnattended } from '../../../zk/transport/unattended';
 import { exchangeOptions } from '../../health/monitor/readServer';
 import type { ClientReader } from './clientReader';
 import type { Closer } from './rebalance';
@@ -181,8 +182,9 @@ export function prefixCloser(
 async function run(command: Command): Promise<void> {
   const [name, ...args] = command;
   const program = await findProgram(name);
-  return new Promise((done, fail) => {
-    const options = { timeout: COMMAND_MS, killSignal: 'SIGKILL', windowsHide: true } as const;
+  const { env, release } = await prepareUnattended();
+  return new Promise<void>((done, fail) => {
+    const options = { env, timeout: COMMAND_MS, killSignal: 'SIGKILL', windowsHide: true } as const;
     const child = execFile(program, args, options, (error, _, stderr) => {
       if (!error) return done();
       const reason = error.killed
@@ -191,7 +193,7 @@ async function run(command: Command): Promise<void> {
       fail(new UserError(l10n.t('Stopped because “{0}” failed: {1}', command.join(' '), reason)));
     });
     child.stdin?.end();
-  });
+  }).finally(release);
 }
 
 /**

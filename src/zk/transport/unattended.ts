@@ -1,0 +1,61 @@
+/**
+ * Keeps the user's commands from locking their SSH account. Without a terminal, ssh answers its own
+ * password prompts with empty passwords, and `BatchMode` doesn't reach the ssh of a jump host or a
+ * script. The environment does, so it names an `SSH_ASKPASS` program that ends the ssh that asks.
+ */
+
+import { randomBytes } from 'node:crypto';
+import { access, constants, rm, writeFile } from 'node:fs/promises';
+import { homedir, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import * as l10n from '../../base/l10n';
+
+/**
+ * It answers like an `SshLogin` that has nobody to ask. Unlike the relay in `askpass.ts`, it needs
+ * nothing from this process, which a restart command can outlive.
+ */
+const SCRIPT = `#!/bin/sh
+[ "$SSH_ASKPASS_PROMPT" = none ] && exit
+case $1 in
+  *"(yes/no"*) echo no ;;
+  "Enter passphrase for "*) echo ;;
+  *) printf '%s\\n' "$ZKW_ASKPASS_REFUSAL" >&2; kill -9 "$PPID" ;;
+esac
+`;
+
+export interface UnattendedEnvironment {
+  readonly env: NodeJS.ProcessEnv;
+  /** Deletes the program. Call it once the command has ended. It never rejects. */
+  readonly release: () => Promise<void>;
+}
+
+/**
+ * Returns the environment for one of the user's commands. It is unchanged on Windows, and if neither
+ * the temporary folder nor the home folder can hold a program (`noexec`).
+ */
+export async function prepareUnattended(): Promise<UnattendedEnvironment> {
+  for (const folder of process.platform === 'win32' ? [] : [tmpdir(), homedir()]) {
+    const program = join(folder, `.zkw-askpass-${randomBytes(6).toString('hex')}`);
+    const release = () => rm(program, { force: true }).catch(() => {});
+    try {
+      await writeFile(program, SCRIPT, { flag: 'wx', mode: 0o700 });
+      await access(program, constants.X_OK);
+    } catch {
+      await release();
+      continue;
+    }
+    const env = {
+      ...process.env,
+      SSH_ASKPASS: program,
+      // With a display and no requirement, ssh uses the program only if it has no terminal. Forcing
+      // it would break commands that supply one, such as sshpass.
+      SSH_ASKPASS_REQUIRE: undefined,
+      ...(!process.env['DISPLAY'] && { DISPLAY: 'none' }),
+      ZKW_ASKPASS_REFUSAL: l10n.t(
+        'ssh asks for a password or a code. Add your key to the agent, or open a ControlMaster.',
+      ),
+    };
+    return { env, release };
+  }
+  return { env: process.env, release: () => Promise.resolve() };
+}
