@@ -13,10 +13,11 @@ const DEFAULTS: Readonly<Record<string, number>> = {
   maxClientCnxns: 60,
   'autopurge.purgeInterval': 0,
 };
+/** Limits that a plan never lowers, since clients that it doesn't know would be refused or expire. */
+const CLIENT_LIMITS = ['maxClientCnxns', 'maxSessionTimeout'];
 /** Limits that a plan may lower, but not silently. */
 const LIMITS = [
-  ...['initLimit', 'syncLimit', 'maxSessionTimeout'],
-  ...['globalOutstandingLimit', 'autopurge.snapRetainCount'],
+  ...['initLimit', 'syncLimit', 'globalOutstandingLimit', 'autopurge.snapRetainCount'],
   ...['snapCount', 'preAllocSize', 'commitLogCount'],
 ];
 
@@ -35,20 +36,18 @@ export function reconcileKeys(planned: readonly ConfigKey[], cfg: ZooCfg): Recon
   const keys = planned.flatMap((key) =>
     isInUse || cfg.values.has(key.key) ? reconcileKey(key, cfg) : [key],
   );
-  const [wanted, written] = [planned, keys].map((list) => numberIn(list, 'maxClientCnxns'));
-  const notes: WriteNote[] = [];
-  if (wanted !== undefined && written !== undefined && wanted !== written) {
-    notes.push({
-      path: PATH,
-      text: (file) =>
-        l10n.t(
-          '{0} keeps maxClientCnxns={1}, since the plan’s {2} could lock clients out. To lower it, edit the file.',
-          file,
-          written,
-          wanted,
-        ),
-    });
-  }
+  const notes = CLIENT_LIMITS.flatMap((name): WriteNote[] => {
+    const [wanted, written] = [planned, keys].map((list) => numberIn(list, name));
+    if (wanted === undefined || written === undefined || wanted === written) return [];
+    const text = (file: string): string =>
+      l10n.t(
+        '{0} keeps {1}, since clients may need more than the plan’s {2}. To lower it, edit the file.',
+        file,
+        `${name}=${written}`,
+        wanted,
+      );
+    return [{ path: PATH, text }];
+  });
   const changes = isInUse ? loweredLimits(keys, cfg) : [];
   if (changes.length > 0) {
     notes.push({
@@ -91,10 +90,10 @@ function reconcileKey(planned: ConfigKey, cfg: ZooCfg): ConfigKey[] {
     // Control characters would need escapes, and no command has any.
     return [{ ...planned, value: all.replace(/[^\w,*]/g, '') }];
   }
-  if (key === 'maxClientCnxns') {
+  if (CLIENT_LIMITS.includes(key)) {
     const limit = currentNumber(cfg, key);
     if (limit === undefined || (limit || Infinity) <= (Number(value) || Infinity)) return [planned];
-    const reason = `kept, since the plan’s ${value} could lock clients out; 0 means no limit`;
+    const reason = `kept, since clients may need more than the plan’s ${value}`;
     return [{ key, value: limit, reason }];
   }
   return [planned];
@@ -104,7 +103,7 @@ function reconcileKey(planned: ConfigKey, cfg: ZooCfg): ConfigKey[] {
 function loweredLimits(keys: readonly ConfigKey[], cfg: ZooCfg): string[] {
   return LIMITS.flatMap((key) => {
     const isTicks = key === 'initLimit' || key === 'syncLimit';
-    const unit = isTicks || key === 'maxSessionTimeout' ? ' ms' : '';
+    const unit = isTicks ? ' ms' : '';
     const [before = NaN, after = NaN] = [
       (name: string) => currentNumber(cfg, name),
       (name: string) => numberIn(keys, name),

@@ -134,10 +134,18 @@ describe('writing a plan into a working zoo.cfg', () => {
     expect(notes).toEqual(isKept ? [expect.stringContaining('keeps maxClientCnxns')] : []);
   });
 
+  it.each([
+    [120_000, '120000', [expect.stringContaining('keeps maxSessionTimeout=120000')]],
+    [30_000, '40000', []],
+  ])('never shortens the clients’ sessions: %i ms', (timeout, expected, messages) => {
+    const { notes, value } = write({ 'zoo.cfg': `${WORKING}maxSessionTimeout=${timeout}\n` });
+    expect([value('maxSessionTimeout'), notes]).toEqual([expected, messages]);
+  });
+
   it('reports lowered limits and warns before enabling autopurge', () => {
-    const own = 'initLimit=60\nmaxSessionTimeout=90000\nautopurge.purgeInterval=0\n';
+    const own = 'initLimit=60\nautopurge.purgeInterval=0\n';
     expect(write({ 'zoo.cfg': WORKING + own }).notes).toEqual([
-      expect.stringContaining('initLimit 120000 ms → 20000 ms, maxSessionTimeout 90000 ms → 40000'),
+      expect.stringContaining('initLimit 120000 ms → 20000 ms'),
       expect.stringContaining('deletes all but its newest 3 snapshots'),
     ]);
   });
