@@ -57,7 +57,8 @@ export const isVoting = (server: MemberSample): boolean =>
 
 /**
  * Whether an address belongs to no member, since each has another. A connect string keeps such an
- * address after a replacement, and starting that host would give two servers one ID.
+ * address after a replacement, and starting that host would give two servers one ID. An address that
+ * responds may still lead to a member that we can't query.
  */
 export const isUnlisted = (
   server: MemberSample,
@@ -66,7 +67,7 @@ export const isUnlisted = (
   server.id === undefined &&
   server.isShared !== true &&
   list?.members.every(({ id }) =>
-    servers.some((one) => one.id === id && (server.isRetired === true || !hidden.includes(one))),
+    servers.some((one) => one.id === id && (isSilent(server) || !hidden.includes(one))),
   ) === true;
 
 /**

@@ -17,8 +17,6 @@ export interface Member {
   readonly isDiscovered?: boolean | undefined;
   /** Set if the address leads to several servers: a load balancer, or a name with many hosts. */
   readonly isShared?: boolean | undefined;
-  /** Set if the address is dead, and every member is configured on another host. */
-  readonly isRetired?: boolean | undefined;
 }
 
 /** A server configuration change that would enable a refused command. */

@@ -54,8 +54,6 @@ export class Members {
   private readonly ids = new Map<string, number>();
   /** Addresses in the connect string that lead to members which we query at another address. */
   private aliases = new Set<string>();
-  /** A dead address in the connect string whose member is now on another host. */
-  retiredAddress: string | undefined;
   /** Whether members are reachable only through the addresses in the connect string. */
   private isConnectString = false;
   /**
@@ -230,16 +228,11 @@ export class Members {
     const usesOwnHosts =
       members.length > 1 &&
       members.every((member) => isHostOf(member, clients.get(member.id) ?? member));
-    let retired: string | undefined;
-    for (const { address, target } of silent) {
+    for (const { target } of silent) {
       const member =
         left.find(({ host }) => target.host.startsWith(`${host}.`)) ??
         (!isPartial && left.length === 1 && silent.length === 1 ? left[0] : undefined);
-      if (!member) continue;
-      if (usesOwnHosts && !isHostOf(member, target)) {
-        retired = address;
-        continue;
-      }
+      if (!member || (usesOwnHosts && !isHostOf(member, target))) continue;
       // The member may instead have moved to a new host, which can start at any time.
       const client = member.client ?? { host: member.host, port: target.port };
       this.unreachable.delete(formatHost(client));
@@ -249,7 +242,6 @@ export class Members {
       if (!hasMoved) clients.set(member.id, target);
     }
     this.aliases = aliases;
-    this.retiredAddress = retired;
     return members.map((member) => ({
       ...member,
       client: clients.get(member.id) ?? member.client,

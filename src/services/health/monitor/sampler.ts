@@ -247,7 +247,6 @@ export class EnsembleSampler implements Disposable {
       hasAnswered: this.answered.has(address),
       isDiscovered: !this.members.connectStringServers.some((named) => named.address === address),
       isShared: this.selfReports.isShared(address),
-      ...(address === this.members.retiredAddress && isSilent(member) && { isRetired: true }),
       selfReport: this.selfReports.get(address),
     };
   }

@@ -42,7 +42,7 @@ export function judgeAllPresent({ samples, model }: ClaimInput): Judgment {
   const findings = [
     ...(missing.length > 0 || isShort > 1 ? [describeReducedQuorum(missing, model)] : []),
     ...describeNonVoting(model),
-    ...(outsiders.length > 0 ? [describeMissingObservers(outsiders)] : []),
+    ...(outsiders.length > 0 ? [describeMissingObservers(outsiders, model)] : []),
   ];
   // From outside, a server that is down looks the same as one whose client port is out of reach.
   const isUnseen = missing.length > 0 && missing.every(({ kind }) => kind === 'unreachable');
@@ -163,7 +163,7 @@ function describeReducedQuorum(
         ? capitalize(l10n.t('{0} is not serving', names))
         : l10n.t('{0} voters are not serving', missing.length),
     evidence: sentences(...missing.map(describeAbsence), outlook),
-    remedy: [...recoverySteps(missing), readLogStep(missing)],
+    remedy: [...recoverySteps(missing, model), readLogStep(missing)],
     servers: memberAddresses(missing),
   };
 }
@@ -195,12 +195,15 @@ function describeNonVoting({ nonVoting, leader, voters }: EnsembleModel): RuleFi
   ];
 }
 
-const describeMissingObservers = (missing: readonly MemberSample[]): RuleFinding => ({
+const describeMissingObservers = (
+  missing: readonly MemberSample[],
+  model: EnsembleModel,
+): RuleFinding => ({
   severity: 'warning',
   title: l10n.t('Observer not serving: {0}', nameServers(missing)),
   shortTitle: l10n.t('Observer not serving'),
   evidence: sentences(...missing.map(describeAbsence), l10n.t('Observers do not vote.')),
-  remedy: [...recoverySteps(missing), readLogStep(missing)],
+  remedy: [...recoverySteps(missing, model), readLogStep(missing)],
   servers: memberAddresses(missing),
 });
 

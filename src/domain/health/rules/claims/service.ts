@@ -21,7 +21,7 @@ import { hasSlowCommits } from '../../monitoring/selfReport';
 import { listAddresses, memberAddresses, nameServers } from '../../monitoring/serverNames';
 import { trailingSamples } from '../server/history';
 import { durationText } from '../server/pauses';
-import { describeAbsence } from '../server/quorum';
+import { isRunning, describeAbsence } from '../server/quorum';
 import { adviseOn, clientServers, findRejections, findSessionless, findUnseen } from './access';
 import { missingVoters } from './allPresent';
 import { type ClaimInput, confirmed, type Judgment, unsettled, violated } from './judgment';
@@ -75,21 +75,23 @@ function describeSilence(
   model: EnsembleModel,
 ): RuleFinding {
   const all = [...dead, ...stuck];
-  const retire = dead
-    .filter((server) => isUnlisted(server, model))
-    .map((server) => ({
-      text: l10n.t(
-        'No member has the address {0}. If that server was removed or replaced, it must not run: take it out of your connect strings.',
-        listAddresses([server]),
-      ),
-    }));
+  const unlisted = dead.filter((server) => isUnlisted(server, model));
+  const retire = unlisted.map((server) => ({
+    text: l10n.t(
+      'No member has the address {0}. If that server was removed or replaced, it must not run: take it out of your connect strings.',
+      listAddresses([server]),
+    ),
+  }));
   return {
     severity: 'warning',
     title: l10n.t('Clients get no answer from {0}', nameServers(all)),
     shortTitle: l10n.t('No answer for clients'),
     evidence: sentences(...dead.map(describeAbsence), ...stuck.map(describeStuck)),
     cause: guessWhySilent(all, model),
-    remedy: [...retire, ...adviseOn(all.filter((server) => !server.isRetired))],
+    remedy: [
+      ...retire,
+      ...adviseOn(all.filter((server) => !unlisted.includes(server) || isRunning(server))),
+    ],
     servers: memberAddresses(all),
   };
 }

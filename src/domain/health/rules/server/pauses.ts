@@ -5,6 +5,7 @@ import { formatLongTime } from '../../../common/numbers';
 import { formatTime } from '../../../common/time';
 import type { RuleFinding, RuleOutcome, RuleStep } from '../../../findings/rule';
 import { PAUSE_MS } from '../../../findings/thresholds';
+import { modelEnsemble } from '../../monitoring/ensembleModel';
 import {
   type EnsembleSample,
   failsWith,
@@ -168,8 +169,8 @@ function describeRecent(
     cause: pauseCause(),
     // A server that is still silent gets the same steps as one that we never saw answer.
     remedy:
-      kind === 'ongoing'
-        ? [readLogStep([member]), ...recoverySteps([member])]
+      kind === 'ongoing' && latest
+        ? [readLogStep([member]), ...recoverySteps([member], modelEnsemble(latest))]
         : pauseRemedy(member),
     servers: [member.address],
     chart: 'connections',

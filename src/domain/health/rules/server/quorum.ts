@@ -36,9 +36,24 @@ export const readLogStep = (members: readonly MemberSample[]): RemedyStep => ({
   asksForLog: true,
 });
 
+/** Whether there is a member list, and nothing ties this address to one of its members. */
+const isDoubtful = ({ id, isShared }: MemberSample, { list }: EnsembleModel): boolean =>
+  isShared !== true && list?.members.every((member) => member.id !== id) === true;
+
+/** Takes the place of the advice to start a server, which for a replaced host can lose writes. */
+const checkMembershipStep = (members: readonly MemberSample[]): RemedyStep => ({
+  text: l10n.t(
+    'Check that {0} is in the member list before you start it. A server that was removed or replaced must not run.',
+    nameServers(members),
+  ),
+});
+
 /** A closed port is evidence, whereas silence may only be a broken network on our side. */
-function describeClosedPorts(members: readonly MemberSample[]): RuleOutcome | undefined {
-  const closed = members.filter((one) => failsWith(one, 'closedPort') && !one.isRetired);
+function describeClosedPorts(sample: EnsembleSample): RuleOutcome | undefined {
+  const { members } = sample;
+  const model = modelEnsemble(sample);
+  const closed = members.filter((one) => failsWith(one, 'closedPort') && !isUnlisted(one, model));
+  const doubtful = closed.filter((one) => isDoubtful(one, model));
   if (closed.length === 0 || members.some(isRunning)) return undefined;
   const others = members.filter((one) => !closed.includes(one));
   return {
@@ -47,10 +62,12 @@ function describeClosedPorts(members: readonly MemberSample[]): RuleOutcome | un
     shortTitle: l10n.t('Down'),
     evidence: sentences(l10n.t('Connections are refused.'), ...others.map(describeAbsence)),
     remedy: [
-      {
-        text: l10n.t('Start ZooKeeper there. If it is running, check the port and any tunnel.'),
-        startsServer: true,
-      },
+      doubtful.length > 0
+        ? checkMembershipStep(doubtful)
+        : {
+            text: l10n.t('Start ZooKeeper there. If it is running, check the port and any tunnel.'),
+            startsServer: true,
+          },
       readLogStep(closed),
     ],
     servers: memberAddresses(closed),
@@ -78,7 +95,7 @@ export function quorumLost(observations: ServerObservations): RuleResult {
   const samples = recentSamples(observations);
   const sample = samples.at(-1);
   if (!sample || sample.members.every(isSilent))
-    return describeClosedPorts(sample?.members ?? []) ?? findGaps(observations, l10n.t('Quorum'));
+    return (sample && describeClosedPorts(sample)) ?? findGaps(observations, l10n.t('Quorum'));
   const quorum = modelEnsemble(sample);
   if (quorum.hasQuorum || isElecting(samples)) return [];
   const [only, ...others] = sample.members;
@@ -102,7 +119,7 @@ export function quorumLost(observations: ServerObservations): RuleResult {
     evidence: sentences(...down.map(describeAbsence), describeNeed(quorum)),
     cause: isEnough ? guessWhyLeaderless(sample) : undefined,
     remedy: [
-      ...recoverySteps(isEnough ? voters.filter((one) => one.kind !== 'notAsked') : down),
+      ...recoverySteps(isEnough ? voters.filter((one) => one.kind !== 'notAsked') : down, quorum),
       readLogs,
     ],
     servers: memberAddresses(down),
@@ -153,9 +170,14 @@ export function describeAbsence(member: MemberSample): string {
 }
 
 /** The steps that bring servers back, by what each does now: nothing, hang, or find no leader. */
-export function recoverySteps(members: readonly MemberSample[]): RemedyStep[] {
-  const hung = members.filter((one) => failsWith(one, 'timeout'));
-  const down = members.filter((one) => !isRunning(one) && !hung.includes(one));
+export function recoverySteps(
+  members: readonly MemberSample[],
+  model: EnsembleModel,
+): RemedyStep[] {
+  const doubtful = members.filter((one) => !isRunning(one) && isDoubtful(one, model));
+  const silent = members.filter((one) => !isRunning(one) && !doubtful.includes(one));
+  const hung = silent.filter((one) => failsWith(one, 'timeout'));
+  const down = silent.filter((one) => !hung.includes(one));
   const outside = members.filter((one) => ['notServing', 'read-only'].includes(roleOf(one)));
   const start = l10n.t(
     'Start {0}. If ZooKeeper is running there, check clientPort, clientPortAddress and the network.',
@@ -172,6 +194,7 @@ export function recoverySteps(members: readonly MemberSample[]): RemedyStep[] {
   return [
     ...(down.length > 0 ? [{ text: start, startsServer: true }] : []),
     ...(hung.length > 0 ? [{ text: wake }] : []),
+    ...(doubtful.length > 0 ? [checkMembershipStep(doubtful)] : []),
     ...(outside.length > 0 ? [{ text: compare }] : []),
   ];
 }
