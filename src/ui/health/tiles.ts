@@ -11,12 +11,15 @@ import {
 } from '../../domain/health/monitoring/ensembleModel';
 import {
   type EnsembleSample,
+  failsWith,
+  type MemberSample,
   roleOf,
   sampleOf,
   selfReportOf,
   isSilent,
 } from '../../domain/health/monitoring/ensembleSample';
 import type { Reading } from '../../domain/health/monitoring/ensembleWindow';
+import { countUnknownVoters } from '../../domain/health/rules/claims/allPresent';
 import { isUneven } from '../../domain/health/rules/server/clientLoad';
 import type { HealthTile, Tone } from '../../protocol/limits';
 
@@ -61,7 +64,7 @@ export function buildTiles(
         )
         .map((member): Tone => {
           if (serving.includes(member)) return 'healthy';
-          return roleOf(member) === 'unreachable' ? 'error' : 'unknown';
+          return seemsDown(member, sample) ? 'error' : 'unknown';
         }),
     },
     {
@@ -77,6 +80,7 @@ export function buildTiles(
       trend: readings.slice(-TREND_SAMPLES).map(writeLatency).filter(Number.isFinite),
     },
     clientTile(
+      sample,
       readings.slice(-TREND_SAMPLES),
       worstOf('clients'),
       findings.find(({ operation }) => operation === 'rebalance'),
@@ -84,13 +88,17 @@ export function buildTiles(
   ];
 }
 
+/** If no server responds, our own network or tunnel may be down, so only a closed port is evidence. */
+const seemsDown = (member: MemberSample, sample: EnsembleSample): boolean =>
+  sample.members.every(isSilent) ? failsWith(member, 'closedPort') : member.kind === 'unreachable';
+
 function describeQuorum(
   sample: EnsembleSample,
   split: Finding | undefined,
 ): Pick<HealthTile, 'value' | 'detail' | 'tone'> {
   const roles = sample.members.map(roleOf);
   if (sample.members.every(isSilent)) {
-    const detail = l10n.t('no server is responding');
+    const detail = describeSilence(sample);
     return { value: split?.shortTitle ?? NO_VALUE, detail, tone: split?.severity ?? 'unknown' };
   }
   if (split?.severity === 'error')
@@ -102,6 +110,11 @@ function describeQuorum(
   const { hasQuorum, present, voters, spare } = model;
   if (!hasQuorum) {
     return { value: l10n.t('Lost'), detail: l10n.t('writes are not possible'), tone: 'error' };
+  }
+  const unknown = countUnknownVoters(model);
+  if (unknown > 0) {
+    const range = l10n.t('{0} of {1}', `${present}–${present + unknown}`, voters);
+    return { value: range, detail: describeSpare(undefined), tone: 'unknown' };
   }
   const value = l10n.t('{0} of {1}', present, voters);
   // Like a standalone server, a lone voter was never meant to survive a failure.
@@ -132,8 +145,12 @@ function writeLatency({ window }: Reading): number {
 }
 
 /** Says why the servers gave no number. */
-const describeSilence = (serving: number): string =>
-  serving === 0 ? l10n.t('no server is serving') : l10n.t('not reported by the servers');
+function describeSilence(sample: EnsembleSample): string {
+  if (sample.members.every(isSilent)) return l10n.t('no server is responding');
+  return servingMembers(sample).length === 0
+    ? l10n.t('no server is serving')
+    : l10n.t('not reported by the servers');
+}
 
 /** Returns the latest writes per second. Undefined until the readings cover `RATE_MS`. */
 function measureWriteRate(readings: readonly Reading[]): number | undefined {
@@ -152,7 +169,7 @@ function describeWrites({ sample, window }: Reading, latency: number, rate?: num
   const serving = servingMembers(sample).length;
   const servers = [...(window?.servers.values() ?? [])];
   if (serving > 0 && servers.length === 0) return l10n.t('not measured yet');
-  if (servers.every(({ writeCount }) => writeCount === undefined)) return describeSilence(serving);
+  if (servers.every(({ writeCount }) => writeCount === undefined)) return describeSilence(sample);
   if (Number.isNaN(latency)) return l10n.t('no recent writes');
   return rate === undefined ? '' : l10n.t('Writes: {0}/s', short(rate, 2));
 }
@@ -161,6 +178,7 @@ const countClients = ({ sample }: Reading): number[] =>
   servingMembers(sample).map((member) => sampleOf(member)?.gauges.connections ?? NaN);
 
 function clientTile(
+  sample: EnsembleSample,
   readings: readonly Reading[],
   problem: Finding | undefined,
   imbalance: Finding | undefined,
@@ -172,7 +190,7 @@ function clientTile(
     return {
       ...tile,
       value: NO_VALUE,
-      detail: problem?.shortTitle ?? describeSilence(counts.length),
+      detail: problem?.shortTitle ?? describeSilence(sample),
     };
   const [min, max] = [Math.min(...counts), Math.max(...counts)];
   const exact = counts.map(formatCount).join(' / ');

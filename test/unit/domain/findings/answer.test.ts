@@ -13,7 +13,7 @@ import type {
 import { checkFolders } from '../../../../src/domain/health/rules/folderRules';
 import { checkServers } from '../../../../src/domain/health/rules/serverRules';
 import { loadIncident } from '../../../tools/recordedIncidents';
-import { electing } from '../health/monitoring/samples';
+import { electing, notAsked } from '../health/monitoring/samples';
 import {
   check,
   ZXID,
@@ -131,4 +131,16 @@ it('says only once that the connection limit was reached', () => {
 
 it('does not pass a data folder that has lost its snapshots', () => {
   expect(describeVerdict(checkFolders([], [], true))).toMatch(/^There is no snapshot/);
+});
+
+it('does not count voters that were not queried as lost', () => {
+  const script: Script = (id) => (id > 3 ? { member: notAsked(`s${id}`) } : id === 2 && down(2));
+  const { findings } = check(observe(script, { members: 5 }));
+  expect(findings.map(({ title }) => title)).toEqual(['Voters not serving: server 2']);
+});
+
+it('does not say that servers are not serving if none responds', () => {
+  const reasons = check(observe(down)).notChecked.map(({ reason }) => reason);
+  expect(reasons).not.toContain('No server is serving requests.');
+  expect(reasons).toContain('No server is responding.');
 });

@@ -1,14 +1,18 @@
 import { expect, it } from 'vitest';
+import type { MemberSample } from '../../../../src/domain/health/monitoring/ensembleSample';
 import { checkServers } from '../../../../src/domain/health/rules/serverRules';
 import { buildTiles } from '../../../../src/ui/health/tiles';
 import {
   answered,
   electing,
   ensembleOf,
+  listOf,
   notAsked,
   unreachable,
 } from '../../domain/health/monitoring/samples';
+import { check } from '../../domain/health/rules/claims/ensembles';
 import { clientsOn, observeClients } from '../../domain/operations/balance/surveys';
+import { silent } from '../../domain/operations/rollout/servers';
 
 const [leader, follower] = [answered('s1', 'leader'), answered('s2', 'follower')];
 
@@ -16,13 +20,40 @@ it.each([
   ['3 of 3: survives 1 failure', [leader, follower, answered('s3', 'follower')]],
   ['2 of 3: may not survive another failure', [leader, follower, unreachable('s3')]],
   ['2 of 3: cannot survive another failure', [leader, follower, electing('s3')]],
-  ['2 of 3: fault tolerance unknown', [leader, follower, notAsked('s3')]],
+  ['2–3 of 3: fault tolerance unknown', [leader, follower, notAsked('s3')]],
+  [
+    '3–4 of 5: fault tolerance unknown',
+    [leader, follower, unreachable('s3'), notAsked('s4'), notAsked('s5')],
+  ],
   ['–: no server is responding', [notAsked('s1'), unreachable('s2')]],
   ['Standalone: no redundancy', [answered('s1', 'standalone')]],
   ['Lost: writes are not possible', [electing('s1'), electing('s2'), unreachable('s3')]],
 ])('the quorum tile says "%s"', (expected, members) => {
   const [tile] = buildTiles([{ sample: ensembleOf(...members), window: undefined }], []);
   expect(`${tile?.value}: ${tile?.detail}`).toBe(expected);
+});
+
+/** Returns each tile's text, and then the servers' marks. */
+function readTiles(...members: MemberSample[]) {
+  const sample = { ...ensembleOf(...members), list: listOf(1, 2, 3) };
+  const tiles = buildTiles([{ sample, window: undefined }], check([sample]).findings);
+  return [...tiles.map(({ value, detail }) => `${value}: ${detail}`), tiles[0]?.marks?.join(' ')];
+}
+
+it('does not count a replaced host that is still in the connect string', () => {
+  const old = { ...unreachable('old'), id: undefined, isVoter: undefined };
+  const [quorum, , , marks] = readTiles(leader, follower, notAsked('s3'), old);
+  expect([quorum, marks]).toEqual(['2–3 of 3: fault tolerance unknown', 'healthy healthy unknown']);
+});
+
+it.each([
+  ['refused', '–', 'unknown unknown unknown'],
+  ['closedPort', 'Down', 'error error error'],
+] as const)('marks servers that all fail with "%s"', (failure, quorum, marks) => {
+  expect(readTiles(...[1, 2, 3].map((id) => silent(id, failure)))).toEqual([
+    ...[quorum, '–', '–'].map((value) => `${value}: no server is responding`),
+    marks,
+  ]);
 });
 
 it('never calls uneven clients balanced, even if a rollout hides the finding', () => {

@@ -115,6 +115,13 @@ export function missingVoters(model: EnsembleModel): MemberSample[] {
     .filter(({ isVoter }) => isVoter === true || present < voters);
 }
 
+/** Counts the voters that are neither known to be present nor seen to be out, such as unqueried ones. */
+export function countUnknownVoters(model: EnsembleModel): number {
+  const { counted, voters, present, nonVoting } = model;
+  const out = missingVoters(model).length + nonVoting.filter(isVoting).length;
+  return counted === undefined ? Math.max(0, voters - present - out) : 0;
+}
+
 function describeReducedQuorum(
   missing: readonly MemberSample[],
   model: EnsembleModel,
@@ -141,14 +148,14 @@ function describeReducedQuorum(
         ...model.hidden.filter((one) => failsWith(one, 'closedPort')).map(describeAbsence),
         outlook,
       ),
-      remedy: [{ text: l10n.t('Start the servers that are down or not following.') }],
+      remedy: [{ text: l10n.t('Start the members that are down or not following.') }],
     };
   }
   return {
     severity: 'warning',
     // A follower proves that there is a quorum, even if its leader is among those that seem out.
     title:
-      present + missing.length > voters
+      present + missing.length > voters || countUnknownVoters(model) > 0
         ? l10n.t('Voters not serving: {0}', names)
         : mayVote
           ? l10n.t(

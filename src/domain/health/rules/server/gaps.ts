@@ -1,7 +1,7 @@
 import * as l10n from '../../../../base/l10n';
 import { groupBy } from '../../../common/groupBy';
 import type { RuleGap } from '../../../findings/rule';
-import type { ServerRefusal } from '../../monitoring/ensembleSample';
+import { isSilent, type ServerRefusal } from '../../monitoring/ensembleSample';
 import {
   type ServerDetails,
   type ServerObservations,
@@ -24,6 +24,9 @@ export function findGaps(
   findObstacle?: (member: Answered) => GapReason | undefined,
 ): RuleGap[] {
   const members = answeringMembers(observations);
+  // The servers may be serving others while our own network or tunnel is down.
+  if (observations.samples.at(-1)?.members.every(isSilent))
+    return [{ subject, reason: l10n.t('No server is responding.') }];
   if (members.length === 0) return [{ subject, reason: l10n.t('No server is serving requests.') }];
   const blocked = members.flatMap((member) => {
     const obstacle = findObstacle?.(member);

@@ -135,7 +135,7 @@ describe('the finding about missing members', () => {
       {
         evidence:
           "The leader has too few followers in sync, and doesn't say which. One more failure stops the ensemble, so don’t restart a working voter.",
-        steps: starting('Start the servers'),
+        steps: starting('Start the members'),
       },
     ],
     [
