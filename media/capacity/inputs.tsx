@@ -140,6 +140,7 @@ function AddInput({ more, goTo }: Pick<InputsProps, 'more' | 'goTo'>) {
 
 function Input(props: ReportInput & Pick<InputsProps, 'preview'>) {
   const { path, label, help, text, choices, number, preview } = props;
+  const { placeholder = l10n.t('auto') } = props;
   /** The text being typed. Updates don't overwrite it. */
   const [draft, setDraft] = useState<string>();
   const [problem, setProblem] = useState<string>();
@@ -209,8 +210,10 @@ function Input(props: ReportInput & Pick<InputsProps, 'preview'>) {
             spellcheck={false}
             aria-invalid={problem !== undefined}
             value={shown}
-            placeholder={l10n.t('auto')}
-            style={{ width: `calc(${Math.max(2, shown.length || 4)}ch + 18px)` }}
+            placeholder={placeholder}
+            style={{
+              width: `calc(${shown === '' ? Math.max(4, placeholder.length + 1) : Math.max(2, shown.length)}ch + 18px)`,
+            }}
             onInput={({ currentTarget: { value } }) => {
               setDraft(value);
               set(value, false);

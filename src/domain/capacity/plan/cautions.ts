@@ -6,13 +6,14 @@ import { isProblems } from '../../common/problem';
 import { limitStartingClients } from '../ensemble/startingClients';
 import { DEFAULT_COSTS } from '../inputs/costs';
 import type { PlanInput } from '../inputs/inputFields';
+import { listContradictions } from '../load/profiles/profiles';
 import { sizePool } from '../pool/sizing';
 import { ceilSignificant } from '../rounding';
 import type { Evaluation } from './evaluate';
 
 export interface Caution {
   readonly message: string;
-  /** Whether the stated load, or a single failure, can cause an outage. */
+  /** Whether the stated load, a mistake in it, or a single failure can cause an outage. */
   readonly isRisk: boolean;
 }
 
@@ -27,6 +28,7 @@ export function listCautions(input: PlanInput, planned: Evaluation): Caution[] {
   const { voters, tolerated, layout } = shape.layout;
   const { neededSessionMs } = sizing.timeouts;
   const risks = [
+    ...listContradictions(input.uses),
     voters === 1 && l10n.t('One voter cannot survive a failure. Use 3.'),
     voters === 2 && l10n.t('Two voters cannot survive a failure. Use 3.'),
     describeStartingClients(input, planned),

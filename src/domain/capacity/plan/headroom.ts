@@ -1,9 +1,11 @@
 // How far the load can grow on the planned machines, and what runs out first. Settings, such as
-// `initLimit`, don't count: the plan writes them, and can write larger ones.
+// `initLimit`, don't count, since the same machines can run with larger ones. Those that the user
+// must raise are listed separately.
 
 import * as l10n from '../../../base/l10n';
 import { isProblems, type Result } from '../../common/problem';
 import { goalUsage } from '../goal';
+import { ensemble as ENSEMBLE } from '../inputs/ensembleFields';
 import type { PlanInput } from '../inputs/inputFields';
 import { growUses } from '../load/profiles/profiles';
 import type { LimitBasis } from './calibration';
@@ -33,8 +35,16 @@ export interface Headroom extends ResourceHeadroom {
   readonly months?: number;
   /** All resources, in the order in which they run out. */
   readonly resources: readonly ResourceHeadroom[];
-  /** Set if `jute.maxbuffer` is reached sooner. Unlike other settings, all clients must raise it too. */
-  readonly maxBufferFactor?: number;
+  /** The settings that the load exceeds sooner, in that order. */
+  readonly settings: readonly SettingHeadroom[];
+}
+
+/** A limit that the plan takes as an input, and so doesn't raise by itself. */
+export interface SettingHeadroom {
+  /** The input's path, such as `ensemble.maxClientCnxns`. */
+  readonly input: string;
+  /** The multiple of the stated load that reaches the limit. */
+  readonly factor: number;
 }
 
 export const MAX_HEADROOM = 1000;
@@ -67,14 +77,19 @@ export function findHeadroom(input: PlanInput, planned: Evaluation): Headroom | 
     .concat(ceiling ?? [])
     .sort((a, b) => a.factor - b.factor);
   const first = resources.reduce((a, b) => (b.factor < a.factor ? b : a));
-  const maxBufferFactor = findFull((at) => grow(at, maxBufferShare));
+  const settings = [...new Set(planned.sizing.limits.map((limit) => limit.input))]
+    .flatMap((path): SettingHeadroom | [] => {
+      const shareAt = (at: number) => grow(at, (grown) => settingShare(grown, path));
+      return (shareAt(first.factor) ?? 0) > 1 ? { input: path, factor: findFull(shareAt) } : [];
+    })
+    .sort((a, b) => a.factor - b.factor);
   const { growthPerYear } = input.ensemble;
   const months = Math.max(0, Math.floor((12 * Math.log(first.factor)) / Math.log1p(growthPerYear)));
   return {
     ...first,
     resources,
     ...(growthPerYear > 0 && { months }),
-    ...(maxBufferFactor < first.factor && { maxBufferFactor }),
+    settings,
   };
 }
 
@@ -106,10 +121,8 @@ function findFull(readShare: (factor: number) => number | undefined): number {
   return part > 0 ? low + part * (high - low) : low;
 }
 
-const maxBufferShare = ({ sizing }: Evaluation): number =>
-  Math.max(
-    ...sizing.limits.filter(({ input }) => input === 'ensemble.maxBufferBytes').map(goalUsage),
-  );
+const settingShare = ({ sizing }: Evaluation, path: string): number =>
+  Math.max(...sizing.limits.filter(({ input }) => input === path).map(goalUsage));
 
 /** A resource and its used share, which is 1 when it runs out. */
 type Use = Omit<ResourceHeadroom, 'factor'> & { readonly share: number };
@@ -188,6 +201,8 @@ export function evaluateGrown(
 function growInput(input: PlanInput, { sizing }: Evaluation, factor: number): PlanInput {
   const { ownLoad, ensemble, coordination } = input;
   const { cores, memory, heap, disk, network } = sizing.machine;
+  // The default is a guess, and no reason to warn that one address will have more clients.
+  const isBusiestKnown = ensemble.clientsPerAddress !== ENSEMBLE.fields.clientsPerAddress.default;
   return {
     ...input,
     uses: { ...input.uses, ...growUses(input.uses, factor) },
@@ -206,6 +221,7 @@ function growInput(input: PlanInput, { sizing }: Evaluation, factor: number): Pl
     },
     ensemble: {
       ...ensemble,
+      clientsPerAddress: (isBusiestKnown ? factor : 1) * ensemble.clientsPerAddress,
       cores: cores.size,
       memoryBytes: memory.size,
       heapBytes: heap.size,

@@ -1,15 +1,25 @@
 // Puts a plan's headroom into words.
 
 import * as l10n from '../../../base/l10n';
+import { sentences } from '../../common/joinText';
 import { percent, short, significant } from '../../common/numbers';
 import { formatDate } from '../../common/time';
 import { isUnproven } from '../plan/calibration';
-import { type Headroom, MAX_HEADROOM, type ResourceHeadroom } from '../plan/headroom';
+import {
+  type Headroom,
+  MAX_HEADROOM,
+  type ResourceHeadroom,
+  type SettingHeadroom,
+} from '../plan/headroom';
+import { parseFieldPath } from '../plan/paths';
+import { formatPathLabel } from './inputs/inputText';
 import type { PlanFacts } from './plan';
 import type { ReportRunsOut } from './types';
 
 /** Less headroom than this is within the error of the models. */
 const MIN_HEADROOM = 1.25;
+/** A setting that less than this multiple of the load exceeds is part of the answer, not a footnote. */
+const NEAR_SETTING = 10;
 /** The usual life of a server. */
 const HORIZON_YEARS = 3;
 /** Growth is not extrapolated further than this. */
@@ -35,7 +45,7 @@ export function describeRunsOut({
 }: PlanFacts): ReportRunsOut | undefined {
   if (!headroom) return undefined;
   const { growthPerYear } = input.ensemble;
-  const { resources, maxBufferFactor } = headroom;
+  const { resources, settings } = headroom;
   const bases = {
     estimated: '',
     assumed: l10n.t('assumed'),
@@ -63,13 +73,27 @@ export function describeRunsOut({
         text: l10n.t('in {0} years', HORIZON_YEARS),
       },
     }),
-    note: maxBufferFactor
-      ? l10n.t(
-          'From {0} times this load, servers and clients need a larger jute.maxbuffer.',
-          formatFactor(maxBufferFactor),
-        )
-      : '',
+    note: sentences(...settings.map(describeSetting)),
   };
+}
+
+function describeSetting({ input, factor }: SettingHeadroom): string {
+  const times = formatFactor(factor);
+  switch (input) {
+    case 'ensemble.maxBufferBytes':
+      return l10n.t(
+        'From {0} times this load, servers and clients need a larger jute.maxbuffer.',
+        times,
+      );
+    case 'ensemble.openFiles':
+      return l10n.t('From {0} times this load, servers need a larger open file limit.', times);
+    default:
+      return l10n.t(
+        'From {0} times this load, servers need a larger {1}.',
+        times,
+        formatPathLabel(parseFieldPath(input), 1),
+      );
+  }
 }
 
 /**
@@ -81,13 +105,17 @@ export function describeHeadroom(headroom: Headroom, growth: number, now?: numbe
   const tight = headroom.resources.find(isTight);
   if (tight) return describeTight(tight);
   const carries = describeFactor(headroom);
-  if (months === undefined) return carries;
-  return l10n.t(
-    '{0} At {1} growth per year, it lasts {2}.',
-    carries,
-    percent(growth),
-    describeDuration(months, now),
-  );
+  const lasts =
+    months === undefined
+      ? carries
+      : l10n.t(
+          '{0} At {1} growth per year, it lasts {2}.',
+          carries,
+          percent(growth),
+          describeDuration(months, now),
+        );
+  const near = headroom.settings.filter(({ factor }) => factor < NEAR_SETTING);
+  return sentences(lasts, ...near.map(describeSetting));
 }
 
 function describeFactor({ factor, basis }: Headroom): string {

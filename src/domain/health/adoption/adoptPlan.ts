@@ -16,7 +16,7 @@ import { planFacts } from '../../capacity/report/plan';
 import { sumOf } from '../../common/arithmetic';
 import { MAX_TEXT } from '../../common/fields/fields';
 import { readField } from '../../common/fields/readField';
-import { significant } from '../../common/numbers';
+import { formatLongTime, significant } from '../../common/numbers';
 import { isProblems } from '../../common/problem';
 import { isVoteKey } from '../../common/quorum';
 import { formatServerLine, readServerEntry } from '../../common/serverLine';
@@ -381,7 +381,7 @@ function describePeak({ source, seconds, usage }: PeakLoad): string {
       ? `the peak of ${period} in Prometheus`
       : source === 'daily'
         ? `the highest that was seen while connected in ${period}; real peaks may be higher`
-        : `watched for only ${Math.round(seconds)} s, so real peaks may be much higher`;
+        : `watched for only ${formatLongTime(seconds, 2)}, so real peaks may be much higher`;
   return usage.reads === undefined ? `${text}; the servers do not report reads` : text;
 }
 

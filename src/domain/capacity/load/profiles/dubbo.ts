@@ -72,6 +72,9 @@ export const dubbo = profile({
     ),
   },
   grows: ['instances', 'largestService'],
+  findContradiction: ({ instances, largestService }) =>
+    instances < largestService &&
+    l10n.t('Dubbo has fewer instances in total than its largest service. Check these numbers.'),
   load: ({ instances, interfaces, offered, used, largestService, notificationDelaySeconds }) => {
     const registered = offered + used;
     const closeBytes = registered * (URL_BYTES + 60);

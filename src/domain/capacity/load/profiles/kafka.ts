@@ -37,6 +37,9 @@ export const kafka = profile({
     ),
   },
   grows: ['brokers', 'topics', 'partitions'],
+  findContradiction: ({ topics, partitions, largestTopic }) =>
+    partitions < Math.max(topics, largestTopic) &&
+    l10n.t('Kafka has fewer partitions in total than its topics need. Check these numbers.'),
   load: ({ brokers, topics, partitions, largestTopic, replicas }) => ({
     sessions: estimated(brokers, l10n.t('1 per broker')),
     sessionTimeoutMs: documented(18_000, l10n.t('zookeeper.session.timeout.ms')),

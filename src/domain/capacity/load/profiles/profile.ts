@@ -72,6 +72,8 @@ export interface Profile<F extends Fields = Fields> {
   readonly asks: F;
   /** The inputs that are multiplied when the load is. */
   readonly grows: readonly (keyof F)[];
+  /** Describes inputs that can't all be true, which suggests a typo. */
+  readonly findContradiction?: (given: GroupOf<F>) => string | false;
   readonly load: (given: GroupOf<F>) => UseLoad;
 }
 

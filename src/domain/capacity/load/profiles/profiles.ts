@@ -13,7 +13,7 @@ import { dubbo } from './dubbo';
 import { hadoop } from './hadoop';
 import { hbase } from './hbase';
 import { kafka } from './kafka';
-import type { UseLoad } from './profile';
+import type { Profile, UseLoad } from './profile';
 import { pulsar } from './pulsar';
 import { solr } from './solr';
 
@@ -91,6 +91,17 @@ export function growUses(uses: UseInputs, factor: number): UseInputs {
     return [[name, { ...given, ...Object.fromEntries(larger) }]];
   });
   return Object.fromEntries(grown) as UseInputs;
+}
+
+/** Describes the inputs of each system that can't all be true. */
+export function listContradictions(uses: UseInputs): string[] {
+  return (Object.keys(PROFILES) as ProfileName[]).flatMap((name) => {
+    const given = uses[name];
+    // Safe because the input was parsed with this profile's fields.
+    const find = PROFILES[name].findContradiction as Profile['findContradiction'];
+    const text = given && find?.(given);
+    return typeof text === 'string' ? text : [];
+  });
 }
 
 /** Computes the ZooKeeper load of each system in a plan. */

@@ -77,13 +77,19 @@ export function listEditableInputs(text: string): ReportSentences {
   return {
     groups: [...groups].map(([path, own]) => ({
       path,
-      title: groupTitle(parseFieldPath(path)),
+      title: groupTitle(
+        parseFieldPath(path),
+        given.some((leaf) => leaf.path[0] === 'uses'),
+      ),
       inputs: own.map((leaf) =>
-        toReportInput(
-          leaf,
-          valueAt(root, leaf.path) ?? getInitialValue(pathText(leaf.path)),
-          valueAt(root, ['measured', pathText(leaf.path)]),
-        ),
+        // A default such as 0% growth would look like something that was entered or measured.
+        leaf.field.kind === 'number' && !isSet(leaf.path)
+          ? { ...toReportInput(leaf), placeholder: l10n.t('unknown') }
+          : toReportInput(
+              leaf,
+              valueAt(root, leaf.path) ?? getInitialValue(pathText(leaf.path)),
+              valueAt(root, ['measured', pathText(leaf.path)]),
+            ),
       ),
     })),
     more: [
@@ -109,12 +115,12 @@ function expandList({ path, field }: Leaf, root: unknown): Leaf[] | undefined {
   return list.flatMap((_, i) => listLeaves(field.item, [...path, i]));
 }
 
-function groupTitle([group, use]: FieldPath): string {
+function groupTitle([group, use]: FieldPath, hasUses: boolean): string {
   switch (group) {
     case 'uses':
       return titleOf(use as UseName);
     case 'ownLoad':
-      return titleOf('own');
+      return hasUses ? l10n.t('Additional load') : titleOf('own');
     case 'pool':
       return l10n.t('Servers');
     case 'coordination':
@@ -124,7 +130,7 @@ function groupTitle([group, use]: FieldPath): string {
   }
 }
 
-function toReportInput({ path, field }: Leaf, value: unknown, source: unknown): ReportInput {
+function toReportInput({ path, field }: Leaf, value?: unknown, source?: unknown): ReportInput {
   const common = {
     path: pathText(path),
     // Lowercase the label for use mid-sentence, unless it starts with an acronym such as GC.

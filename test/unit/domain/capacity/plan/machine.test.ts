@@ -207,11 +207,12 @@ describe('the headroom', () => {
     expect(missed(grown(load, 1.01 * factor))).toContain(goal);
   });
 
-  test('is not limited by a setting, but names the one that clients must raise too', () => {
+  test('is not limited by a setting, but names those that the user must raise', () => {
     // Open files would run out at 65 times this load, and initLimit sooner.
     const headroom = headroomOf({ ownLoad: { sessions: 1000, znodes: 10_000, maxChildren: 1000 } });
     expect(headroom?.factor).toBeGreaterThan(100);
-    expect(headroom?.maxBufferFactor).toBeCloseTo(MIB / (16 * 1000), 1);
+    const maxBuffer = headroom?.settings.find(({ input }) => input === 'ensemble.maxBufferBytes');
+    expect(maxBuffer?.factor).toBeCloseTo(MIB / (16 * 1000), 1);
   });
 
   test('follows an application whose load grows faster than its size', () => {

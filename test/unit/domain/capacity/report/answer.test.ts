@@ -25,6 +25,30 @@ function report(plan: object, now?: number) {
 }
 
 describe('the answer of a plan', () => {
+  it('names a setting that the load reaches soon, beside what the machines carry', () => {
+    const { answer, runsOut } = report({ ...SOLR, ensemble: { clientsPerAddress: 42 } });
+    const limit = 'From 1.4 times this load, servers need a larger maxClientCnxns.';
+    expect(answer.detail).toBe(`${report(SOLR).answer.detail} ${limit}`);
+    expect(runsOut?.note).toContain(limit);
+  });
+
+  it('mentions a distant setting only in the footnote', () => {
+    const { answer, runsOut } = report({ ownLoad: { sessions: 1000, znodes: 10_000 } });
+    expect(answer.detail).not.toContain('From');
+    expect(runsOut?.note).toBe('From 65 times this load, servers need a larger open file limit.');
+  });
+
+  it.each([
+    ['kafka', { topics: 200, partitions: 20, largestTopic: 10 }],
+    ['kafka', { topics: 10, partitions: 20, largestTopic: 50 }],
+    ['dubbo', { instances: 20, largestService: 200 }],
+  ])('is not green if the numbers of %s contradict each other: %o', (use, numbers) => {
+    const inputs = { ...(getInitialValue(`uses.${use}`) as object), ...numbers };
+    const { answer } = report({ uses: { [use]: inputs } });
+    expect(answer.tone).toBe('warning');
+    expect(answer.cautions[0]?.message).toContain('Check these numbers.');
+  });
+
   it.each([
     [{}, 'healthy', 'The smallest ensemble that we recommend is enough'],
     [{ runsOn: 'kubernetes' }, 'healthy', 'The smallest ensemble that we recommend is enough'],

@@ -181,6 +181,8 @@ describe('a plan saved from a running ensemble', () => {
     expect(adopt(observations).measured['ownLoad.writesPerSecond']).toMatch(
       /^watched for only 62 s/,
     );
+    const peak = { ...findPeakLoad(observations, undefined), seconds: 602 };
+    expect(adopt(observations, { peak }).measured['ownLoad.znodes']).toContain('only 10 min,');
     const history = {
       source: 'prometheus',
       points: [{ at: -7 * 86_400_000, writes: 900 }],

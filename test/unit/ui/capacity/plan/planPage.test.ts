@@ -54,7 +54,7 @@ describe('the plan editor page', () => {
       groups.map(({ title, inputs }) => [title, ...inputs.map((input) => input.text)]),
     ).toEqual([
       ['SolrCloud', '6', '20', '2', '2'],
-      ['Ensemble', 'machines', 'oneFailure', '3', '0%', 'nvme', 'true'],
+      ['Ensemble', 'machines', 'oneFailure', '3', '', 'nvme', 'true'],
     ]);
     const { groups: cache } = listEditableInputs(sampleText('cache'));
     const texts = cache.flatMap(({ inputs }) =>
@@ -133,14 +133,23 @@ describe('the plan editor page', () => {
     const ensemble = { gcPauseMs: 50, keptSettings: { clientPort: '2181' } };
     const { groups } = listEditableInputs(JSON.stringify({ version: 2, ensemble }));
     expect(
-      groups.flatMap(({ inputs }) => inputs.map(({ text, label }) => `${text} ${label}`)),
+      groups.flatMap(({ inputs }) =>
+        inputs.map(({ text, placeholder, label }) => `${text || placeholder} ${label}`),
+      ),
     ).toEqual([
       'machines runs on',
       'oneFailure survives',
-      '0% growth per year',
+      'unknown growth per year',
       '1 settings kept from the servers',
       '50 ms longest GC pause',
     ]);
+  });
+
+  it('says that custom numbers add to the load of the applications', () => {
+    const titles = (text: string) => listEditableInputs(text).groups.map(({ title }) => title);
+    const znodes = [{ path: ['ownLoad', 'znodes'], value: 0 }];
+    expect(titles(changeInputs(SOLR, znodes))).toContain('Additional load');
+    expect(titles(changeInputs('{ "version": 2 }', znodes))).toContain('Custom numbers');
   });
 
   it('offers the changes that meet all missed goals', () => {
