@@ -8,6 +8,7 @@ import {
   prepareServerLogs,
   type ServerLogOptions,
   type ServerLogs,
+  suggestLogCommands,
 } from '../../services/health/check/serverLogs';
 import { type OptionValues, UsageError } from '../shared/command';
 import type { Ensemble } from '../shared/ensemble';
@@ -15,7 +16,8 @@ import { printError } from '../shared/output';
 import { progress } from '../shared/progress';
 import { askYesNo } from '../shared/prompt';
 
-const EXAMPLE = "--log-command 'ssh {host} journalctl -u zookeeper -n 500'";
+const suggestOption = ({ addressMap }: Ensemble['route']): string =>
+  `--log-command '${suggestLogCommands(addressMap)[0]}'`;
 
 export const SERVER_LOG_OPTIONS = {
   'log-command': {
@@ -39,7 +41,7 @@ export function parseLogOptions(
   const origin = findLogOrigin(values['log-command'] ?? saved?.logCommand, route.addressMap);
   if (origin === undefined) {
     throw new UsageError(
-      l10n.t('this connection has no log command; add one, such as {0}', EXAMPLE),
+      l10n.t('this connection has no log command; add one, such as {0}', suggestOption(route)),
     );
   }
   try {
@@ -70,7 +72,7 @@ export function describeLogStep({ route, saved }: Ensemble): RemedyStep {
         text: l10n.t(
           'Read the logs. Check again with --log <file>, or with a command that prints them:',
         ),
-        command: EXAMPLE,
+        command: suggestOption(route),
       }
     : { text: l10n.t('Read the logs. Check again with {0}.', '--read-logs') };
 }

@@ -17,6 +17,7 @@ import {
   isLoadEven,
   isSettled,
 } from '../../domain/operations/balance/rebalanceText';
+import { suggestSsh } from '../../domain/znodes/connection/addressMap';
 import { formatSessionId } from '../../domain/znodes/format';
 import type { ClientReader } from '../../services/operations/balance/clientReader';
 import {
@@ -86,11 +87,12 @@ const options = {
 
 type Values = OptionValues<typeof options>;
 
-const METHOD_FLAGS: Record<CloseMethod, string> = {
-  prefix: "--apply --run 'ssh {host} sudo'",
-  manual: '--manual',
-  simulated: '--apply',
-};
+const suggestFlags = (method: CloseMethod, { route }: Ensemble): string =>
+  ({
+    prefix: `--apply --run '${suggestSsh(route.addressMap)} sudo'`,
+    manual: '--manual',
+    simulated: '--apply',
+  })[method];
 
 export const command = defineCommand({
   summary: l10n.t('Even out the clients across the servers'),
@@ -121,7 +123,10 @@ async function run(connection: string, values: Values): Promise<number> {
       );
     const plan = planRebalance(input);
     const methods = listCloseMethods(input.survey.sample);
-    const hint = l10n.t('to act, add {0}', methods.map((one) => METHOD_FLAGS[one]).join(' | '));
+    const hint = l10n.t(
+      'to act, add {0}',
+      methods.map((one) => suggestFlags(one, ensemble)).join(' | '),
+    );
     const method = prefix ? 'prefix' : values.manual ? 'manual' : 'simulated';
     const isActing = values.apply || values.manual;
     if (isActing && !methods.includes(method)) throw new UsageError(hint);

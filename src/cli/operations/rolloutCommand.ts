@@ -120,7 +120,7 @@ export async function runRolloutCommand(
   const isChosen = values.kubectl === true || values.manual || values.run !== undefined;
   const ways = isChosen ? [] : await listWays(sampler, { isResize });
   const own = ways.find((way) => way.kind === 'own');
-  if (acts && !isChosen && !own) throw new UsageError(describeWays(ways, isResize));
+  if (acts && !isChosen && !own) throw new UsageError(describeWays(ways, isResize, ensemble));
   const given = values.kubectl ? new KubectlDriver(choosePods(sampler)) : own?.driver;
   const { stepTimeoutMs, stableMs = own?.stableMs } = checkOptions(values);
   const options = { sampler, resize, only, stepTimeoutMs, stableMs };
@@ -132,7 +132,7 @@ export async function runRolloutCommand(
     const isBlocked = preview.verdict === 'unsafe' || preview.verdict === 'unknown';
     const nextStep = isBlocked
       ? l10n.t('resolve the problem above, then run this again')
-      : describeWays(ways, isResize);
+      : describeWays(ways, isResize, ensemble);
     endPreview(preview.verdict === 'done' ? undefined : nextStep);
     // A restart has no steps only if it names no member.
     return preview.verdict === 'done' && !resize ? EXIT.inconclusive : GATE[preview.verdict];
@@ -212,12 +212,12 @@ const GATE = {
 } as const;
 
 /** Names the flags of each way. If the user has already chosen one, only `--apply` is missing. */
-function describeWays(ways: readonly RolloutWay[], isResize: boolean): string {
+function describeWays(ways: readonly RolloutWay[], isResize: boolean, { route }: Ensemble): string {
   const flags = {
     own: '--apply',
     guided: '--manual',
     kubectl: '--apply --kubectl',
-    command: `--apply --run '${exampleCommand(isResize)}'`,
+    command: `--apply --run '${exampleCommand(isResize, route.addressMap)}'`,
   };
   return l10n.t('to act, add {0}', ways.map(({ kind }) => flags[kind]).join(' | ') || '--apply');
 }

@@ -67,6 +67,14 @@ it('shares one tunnel through a jump host for sessions and four-letter words', a
   expect(await tunnels()).toHaveLength(1);
 });
 
+it.each([
+  ['restart', [], "--run 'ssh -J bastion {host} sudo systemctl {action} zookeeper'"],
+  ['check', ['--read-logs'], "--log-command 'ssh -J bastion {host} journalctl"],
+])('suggests a command for zkw %s that takes the same route', async (name, flags, suggestion) => {
+  const { stderr } = await zkw([name, server.connectString, '--ssh', 'bastion', ...flags]);
+  expect(stderr).toContain(suggestion);
+});
+
 it('blames the server, not the tunnel, when the server is down', async () => {
   await expect(sendFourLetterWord('127.0.0.1', 2, 'srvr', through('inner'))).rejects.toThrow(
     '127.0.0.1:2 cannot be reached from the SSH host',

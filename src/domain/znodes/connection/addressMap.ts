@@ -53,6 +53,10 @@ export function sshHostOf(map: AddressMap | undefined): string | undefined {
   return isSshHost(gateway) ? gateway : undefined;
 }
 
+/** Returns the start of a suggested `ssh` command, which takes the same route as the connection. */
+export const suggestSsh = (map: AddressMap | undefined, host = '{host}'): string =>
+  `ssh${sshHostOf(map)?.replace('ssh://', ' -J ') ?? ''} ${host}`;
+
 /** Whether the value is an `ssh://host` URL that is safe to pass to ssh. */
 export function isSshHost(value: unknown): boolean {
   return typeof value === 'string' && SSH.test(value);

@@ -15,7 +15,7 @@ import {
   parseKubernetesGateway,
   type PodNamespace,
   podOfHost,
-  sshHostOf,
+  suggestSsh,
 } from '../../../domain/znodes/connection/addressMap';
 import { displayName } from '../../../domain/znodes/displayName';
 import { hostsOf } from '../../../zk/api/connectString';
@@ -56,11 +56,11 @@ const TIMEOUT_MS = 30_000;
 /** Each log takes a process, and a hostile server can list any number of members. */
 const MAX_SERVERS = 50;
 
-/** Suggests commands that print a server's log. `ssh` takes the same route as the connection. */
-export function suggestLogCommands(addressMap: AddressMap | undefined): string[] {
-  const jump = sshHostOf(addressMap)?.replace('ssh://', ' -J ') ?? '';
-  return [`ssh${jump} {host} journalctl -u zookeeper -n 500`, 'docker logs --tail 500 {host}'];
-}
+/** Suggests commands that print a server's log. */
+export const suggestLogCommands = (addressMap: AddressMap | undefined): [string, string] => [
+  `${suggestSsh(addressMap)} journalctl -u zookeeper -n 500`,
+  'docker logs --tail 500 {host}',
+];
 
 /** Returns where a connection's logs come from, or undefined if the user has yet to say. */
 export const findLogOrigin = (

@@ -5,6 +5,7 @@ import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { type Command, isPlainHost } from '../../../domain/operations/balance/closeCommand';
 import type { RolloutProgress, RolloutRow } from '../../../domain/operations/rollout/progress';
+import { type AddressMap, suggestSsh } from '../../../domain/znodes/connection/addressMap';
 import { temporaryPath } from '../../files/privateFile';
 import {
   fillServerCommand,
@@ -27,10 +28,14 @@ export interface CommandDriverOptions {
  * Returns a command that can carry out a resize, or a plain restart.
  * @param folder where the user's copy of the example script is
  */
-export const exampleCommand = (changesLists: boolean, folder = '.'): string =>
+export const exampleCommand = (
+  changesLists: boolean,
+  addressMap: AddressMap | undefined,
+  folder = '.',
+): string =>
   changesLists
     ? `${folder}/rollout-step.sh {action} {host} {id} {servers}`
-    : 'ssh {host} sudo systemctl {action} zookeeper';
+    : `${suggestSsh(addressMap)} sudo systemctl {action} zookeeper`;
 
 /** Says that a command for a resize lacks its placeholder. */
 export const describeMissingLines = (): string =>

@@ -24,6 +24,7 @@ import {
   formatLoads,
   isSettled,
 } from '../../../domain/operations/balance/rebalanceText';
+import { suggestSsh } from '../../../domain/znodes/connection/addressMap';
 import { displayName } from '../../../domain/znodes/displayName';
 import type { ClientReader } from '../../../services/operations/balance/clientReader';
 import {
@@ -128,7 +129,7 @@ export async function rebalanceClients(context: RebalanceContext): Promise<void>
 }
 
 /** Returns the configured prefix, asking for one and saving it the first time. */
-async function getPrefix({ prefix, ui }: RebalanceContext): Promise<Command> {
+async function getPrefix({ prefix, reader, ui }: RebalanceContext): Promise<Command> {
   const saved = prefix.read();
   const text =
     saved ||
@@ -138,7 +139,7 @@ async function getPrefix({ prefix, ui }: RebalanceContext): Promise<Command> {
         'Enter a command that runs ss as root on {0} without a password, or “env” for this machine.',
         '{host}',
       ),
-      value: 'ssh {host} sudo',
+      value: `${suggestSsh(reader.options.addressMap)} sudo`,
       validate: (typed) => {
         const parsed = parsePrefix(typed);
         return isProblems(parsed) ? joinMessages(parsed) : undefined;

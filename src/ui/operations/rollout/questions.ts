@@ -4,6 +4,7 @@ import type { ResolvedChange } from '../../../domain/operations/rollout/members'
 import type { RolloutPreview, RolloutRow } from '../../../domain/operations/rollout/progress';
 import type { RolloutStep } from '../../../domain/rollout/state';
 import { describeStep } from '../../../domain/rollout/steps';
+import type { AddressMap } from '../../../domain/znodes/connection/addressMap';
 import { displayName } from '../../../domain/znodes/displayName';
 import { validateSavedCommand } from '../../../services/health/check/serverCommand';
 import {
@@ -28,9 +29,11 @@ export async function askWay(
   {
     setting,
     changesLists,
+    addressMap,
   }: {
     readonly setting: { read(): string; save(text: string): PromiseLike<void> };
     readonly changesLists: boolean;
+    readonly addressMap: AddressMap | undefined;
   },
 ): Promise<ChosenWay> {
   const saved = setting.read();
@@ -70,7 +73,7 @@ export async function askWay(
       'Enter a command that doesn’t prompt for a password. It can contain {0}.',
       '{host} {id} {action} {servers}',
     ),
-    value: saved || exampleCommand(changesLists, '/path/to'),
+    value: saved || exampleCommand(changesLists, addressMap, '/path/to'),
     validate,
   });
   if (command !== saved) await setting.save(command);

@@ -9,7 +9,11 @@ import type {
   StabilityWatch,
 } from '../../../domain/operations/rollout/progress';
 import type { RolloutStep } from '../../../domain/rollout/state';
-import { podOfHost } from '../../../domain/znodes/connection/addressMap';
+import {
+  type AddressMap,
+  podOfHost,
+  suggestSsh,
+} from '../../../domain/znodes/connection/addressMap';
 import { displayName } from '../../../domain/znodes/displayName';
 import type { RolloutInstruction, RolloutRequest, RolloutView } from '../../../protocol/rollout';
 import { describePreparation } from '../../../services/operations/rollout/commandDriver';
@@ -39,6 +43,7 @@ export interface ConfirmedRollout {
   readonly isResize: boolean;
   readonly preview: RolloutPreview;
   readonly pods: PodGroup | undefined;
+  readonly addressMap: AddressMap | undefined;
   /** Previews and confirms the remaining steps, or a restart of only the servers in `rest`. */
   readonly resume: (rest: readonly number[]) => Promise<void>;
   /** Updates the connection after the last step. */
@@ -227,7 +232,7 @@ export class RolloutRun implements ShownRollout {
       title: this.describe(action.step),
       preparation: describePreparation(action),
       lines: action.change?.lines.join('\n') ?? '',
-      command: suggestCommand(action, this.job.pods),
+      command: suggestCommand(action, this.job),
     };
     signal.addEventListener('abort', () => (this.instruction = undefined));
     return Promise.resolve(this.publish());
@@ -254,10 +259,10 @@ const describeWatch = ({ label, secondsLeft }: StabilityWatch): string =>
 /** Returns a typical command for a step. Names that a shell could misread are left out. */
 function suggestCommand(
   { step: { action }, host }: ServerAction,
-  pods: PodGroup | undefined,
+  { pods, addressMap }: ConfirmedRollout,
 ): string {
   const local = `sudo systemctl ${action} zookeeper`;
-  if (!pods) return isPlainHost(host) ? `ssh ${host} ${local}` : local;
+  if (!pods) return isPlainHost(host) ? `${suggestSsh(addressMap, host)} ${local}` : local;
   const quote = (name: string): string => (/^\w[\w.:/@-]*$/.test(name) ? name : '…');
   return `kubectl --context ${quote(pods.context)} -n ${quote(pods.namespace)} delete pod ${quote(podOfHost(host))}`;
 }

@@ -117,6 +117,7 @@ export async function startRollout(services: Services, choices: RolloutChoices):
               isResize ? 'membersCommand' : 'restartCommand',
             ),
             changesLists: isResize,
+            addressMap: sampler.route.addressMap,
           })));
   const driver =
     way?.command !== undefined
@@ -213,6 +214,7 @@ export async function startRollout(services: Services, choices: RolloutChoices):
       isResize,
       preview,
       pods: canDeletePods ? pods : undefined,
+      addressMap: sampler.route.addressMap,
       // The command is asked for again, since it may be why the rollout stopped.
       resume: (rest) =>
         again({

@@ -10,10 +10,10 @@ import { type Answer, ScriptedUser } from '../../../../fakes/scriptedUser';
 import { SimulatedEnsemble } from '../../../services/operations/balance/simulatedEnsemble';
 
 /** Sets up 30 clients on one server. Copying the commands stands for running them. */
-function setUp(answers: Answer[], refusal?: 'readOnlyConnection') {
+function setUp(answers: Answer[], refusal?: 'readOnlyConnection', options = {}) {
   const ensemble = new SimulatedEnsemble([30, 0, 0]);
   const reader = Object.assign(ensemble, {
-    options: {},
+    options,
     serverAt: (address: string) => ({ address, target: { host: '10.0.0.1', port: 2181 } }),
   }) as unknown as ClientReader;
   const ui = new ScriptedUser(...answers);
@@ -65,6 +65,17 @@ describe('Rebalance Clients', () => {
     ]);
     await expect(run()).rejects.toThrow(Canceled);
     expect([ensemble.batches, saved]).toEqual([[], ['ssh {host} sudo']]);
+  });
+
+  it('suggests a prefix that goes through the SSH host of the connection', async () => {
+    const answers: Answer[] = [
+      { pick: 'Close Connections for Me…' },
+      'accept',
+      { press: undefined },
+    ];
+    const { saved, run } = setUp(answers, undefined, { addressMap: { '*': 'ssh://jump' } });
+    await expect(run()).rejects.toThrow(Canceled);
+    expect(saved).toEqual(['ssh -J jump {host} sudo']);
   });
 
   it('starts with the confirmation once a prefix is saved, and still offers the rest', async () => {

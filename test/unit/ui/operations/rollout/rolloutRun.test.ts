@@ -1,6 +1,7 @@
 import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 import { silentLogger } from '../../../../../src/base/logger';
 import type { RolloutOutcome } from '../../../../../src/domain/operations/rollout/progress';
+import type { RolloutDriver } from '../../../../../src/services/operations/rollout/driver';
 import type { RolloutOptions } from '../../../../../src/services/operations/rollout/options';
 import { RolloutRun } from '../../../../../src/ui/operations/rollout/rolloutRun';
 import { Rollouts } from '../../../../../src/ui/shared/rollouts';
@@ -16,7 +17,9 @@ vi.mock('vscode', () => ({
   StatusBarAlignment: {},
   window: { createStatusBarItem: () => ({ show() {}, dispose() {} }), tabGroups: { all: [] } },
 }));
-const runRollout = vi.hoisted(() => vi.fn<(options: RolloutOptions) => Promise<object>>());
+const runRollout = vi.hoisted(() =>
+  vi.fn<(options: RolloutOptions, driver: RolloutDriver) => Promise<object>>(),
+);
 vi.mock('../../../../../src/services/operations/rollout/rollout', () => ({ runRollout }));
 
 async function completeRollout(outcome: Partial<RolloutOutcome> = {}) {
@@ -50,6 +53,7 @@ async function completeRollout(outcome: Partial<RolloutOutcome> = {}) {
         state: [],
       },
       pods: undefined,
+      addressMap: { '*': 'ssh://jump' },
       resume,
       afterwards: () => Promise.reject(new Error('disk full')),
       checkWritable() {},
@@ -98,4 +102,12 @@ it('shows a complete rollout for two minutes, and keeps what is left to do', asy
   vi.advanceTimersByTime(120_000);
   expect(rollouts.get('local')).toBeUndefined();
   expect(ui.notices.at(-1)?.message).toContain('disk full');
+});
+
+it('suggests a command that goes through the SSH host of the connection', async () => {
+  const { run } = await completeRollout();
+  const driver = runRollout.mock.lastCall?.[1];
+  const step = { action: 'restart', id: 1, label: '1' };
+  await driver?.act({ step, host: 'zk1' } as never, new AbortController().signal);
+  expect(run.view.instruction?.command).toBe('ssh -J jump zk1 sudo systemctl restart zookeeper');
 });
