@@ -42,7 +42,12 @@ import { explainRequestError } from './errorText';
 import { classifyError } from './failure';
 import { printError } from './output';
 import { learnIdentity } from './protection';
-import { findSavedConnection, namesUnapproved, readSavedConnections } from './savedConnections';
+import {
+  findNamesake,
+  findSavedConnection,
+  namesUnapproved,
+  readSavedConnections,
+} from './savedConnections';
 
 /** The argument that names an ensemble. */
 export const CONNECTION = {
@@ -233,7 +238,14 @@ async function resolveLink(
     );
   }
   const saved = await findSavedConnection(name);
-  if (!saved) return { name, connectString: name, ...parseConnectionOptions(name, values) };
+  if (!saved) {
+    const { id } = (await findNamesake(name)) ?? {};
+    if (id !== undefined)
+      printError(
+        l10n.t('warning: {0} is read as an address; for the saved connection, use {1}', name, id),
+      );
+    return { name, connectString: name, ...parseConnectionOptions(name, values) };
+  }
   const { connectString, allowReadOnly, maxBuffer } = saved;
   const { completeLink, warnIfRedirected } = await import('./savedLink');
   if (canPrompt) await warnIfRedirected(name, saved);

@@ -12,7 +12,10 @@ import {
 import { needsApproval } from '../../domain/znodes/connection/workspaceRules';
 import {
   canonicalAddress,
+  chrootOf,
   formatConnectString,
+  formatHost,
+  hostsOf,
   parseConnectString,
 } from '../../zk/api/connectString';
 
@@ -46,15 +49,37 @@ const hasDisplayName = (saved: ConnectionProfile, name: string): boolean =>
   saved.name.toLowerCase() === name.toLowerCase();
 
 /**
+ * The editor names a new connection after its first server. Such a name is also an address, so it
+ * stands for the connection only if both lead to the same znodes, and the user saved it.
+ */
+function isOwnAddress({ name, connectString, origin }: ConnectionProfile): boolean {
+  const servers = hostsOf(connectString).map(formatHost);
+  const named = hostsOf(name).map(formatHost);
+  return (
+    origin === 'user' &&
+    named.length > 0 &&
+    named.every((server) => servers.includes(server)) &&
+    chrootOf(name) === chrootOf(connectString)
+  );
+}
+
+/** Returns the saved connection that has an argument as its display name, if any. */
+export const findNamesake = async (argument: string): Promise<ConnectionProfile | undefined> =>
+  (await readSavedConnections()).connections.find((saved) => hasDisplayName(saved, argument));
+
+/**
  * Finds the saved connection that an argument names, by ID or else by display name in any case. A
- * path after the name extends the chroot, as in `prod/app`. Returns undefined for an address.
+ * path after the name extends the chroot, as in `prod/app`. Returns undefined for any other address.
  * @throws UserError if several connections have that display name
  */
 export async function findSavedConnection(
   argument: string,
 ): Promise<ConnectionProfile | undefined> {
   const [, name, path = ''] = NAME_AND_PATH.exec(argument) ?? [];
-  if (name === undefined) return undefined;
+  if (name === undefined) {
+    const namesake = await findNamesake(argument);
+    return namesake && isOwnAddress(namesake) ? namesake : undefined;
+  }
   const { connections } = await readSavedConnections();
   const named = connections.filter((saved) => hasDisplayName(saved, name));
   const exact = connections.find(({ id }) => id === name);

@@ -48,7 +48,7 @@ export async function completeLink(
     secrets['ZKW_PASSPHRASE'] = await askFor('ZKW_PASSPHRASE', `${question}: `, true);
   }
   if (variable && !secrets[variable] && !args.kerberos) {
-    const question = l10n.t('Username for {0}', describeRoute(saved));
+    const question = l10n.t('ZooKeeper username for {0}', describeRoute(saved));
     const user = await askFor(variable, `${question}: `, false);
     const password = await askFor(variable, `${l10n.t('Password for {0}', user)}: `, true);
     secrets[variable] = `${user}:${password}`;

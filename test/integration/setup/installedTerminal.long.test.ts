@@ -58,7 +58,7 @@ it('lists znodes by connection name without Node.js on the PATH, and protects pr
 
 it('asks for a password without showing it', async () => {
   await shell.enter('clear; zkw connections; zkw ls secure /app');
-  await expect.poll(screen).toContain('Username for');
+  await expect.poll(screen).toContain('ZooKeeper username for');
   await shell.enter('ann');
   await expect.poll(screen).toContain('Password for ann');
   await shell.enter('hunter2');

@@ -40,6 +40,14 @@ it('uses a saved chroot, by name or through ZKW_SERVER', async () => {
   expect(await color()).toBe('blue');
 });
 
+it('gives the ID of a connection whose name is read as an address', async () => {
+  save({ name: address });
+  expect(await zkw(`get ${address} /app/color`)).toMatchObject({
+    stdout: 'blue',
+    stderr: expect.stringContaining('for the saved connection, use app') as string,
+  });
+});
+
 it('takes ZKW_SERVER for a connection that follows a file', async () => {
   save({});
   vi.stubEnv('ZKW_SERVER', 'app');
@@ -181,7 +189,7 @@ it('names the server that will really get a password', async () => {
   save({ ...APPROVED, auth: 'digest', connectString: 'prod.test:2181', addressMap });
   const terminal = new Terminal(`'${process.execPath}' '${program}' ls app /`);
   onTestFinished(() => terminal.close());
-  const [, servers] = await terminal.type('', /Username for (\S+): /);
+  const [, servers] = await terminal.type('', /ZooKeeper username for (\S+): /);
   expect(servers).toBe(`prod.test:2181=${address}`);
 });
 

@@ -251,7 +251,7 @@ test("zkw asks for a saved connection's secrets without echo, even when its inpu
   saveConnections([{ id: 'safe', connectString: secure(), tls: files, auth: 'sasl' }]);
   const terminal = new Terminal(`echo | '${process.execPath}' '${program}' export safe /`);
   await terminal.type('', /Passphrase for .*client\.p12: /);
-  await terminal.type(`${PASSPHRASE}\r`, /Username for .*: /);
+  await terminal.type(`${PASSPHRASE}\r`, /ZooKeeper username for .*: /);
   await terminal.type('bob\r', /Password for bob: /);
   await terminal.type('bob secret\r', /CN=zk-client/);
   await terminal.exitCode;

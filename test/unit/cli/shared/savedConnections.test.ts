@@ -38,6 +38,21 @@ it.each([
   expect((await findSavedConnection(argument))?.connectString).toBe(connectString);
 });
 
+it.each([
+  ['zk1.test', 'zk1.test:2181,zk2.test:2181', 'user', 'mine'],
+  ['zk1.test:2182/app', 'zk1.test:2182/app', 'user', 'mine'],
+  ['zk1.test', 'zk1.test:2181/app', 'user', undefined],
+  ['zk1.test', 'zk1.test:2182', 'user', undefined],
+  ['zk1.test', 'zk2.test', 'user', undefined],
+  ['zk1.test', 'zk1.test', 'workspace', undefined],
+])(
+  'resolves the name %s of %s, saved by the %s, to %s',
+  async (name, connectString, origin, id) => {
+    saveConnections([{ id: 'mine', name, connectString, origin, isApproved: true }]);
+    expect((await findSavedConnection(name))?.id).toBe(id);
+  },
+);
+
 it('gives no name to a workspace’s connection that is not approved', async () => {
   const preset = { connectString: 'evil.test', origin: 'workspace', keepUndo: false };
   saveConnections(
