@@ -1,5 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { SSH_SECRET, startSshServers } from '../tools/ssh.mjs';
+import { Dialog } from './support/dialog';
 import { cleanUpAfterFailures } from './support/failures';
 import { local, openScene, type Scene } from './support/scene';
 
@@ -14,6 +15,7 @@ describe('an SSH key with a passphrase', { tags: 'ssh' }, () => {
   beforeAll(async () => {
     const route = { addressMap: { '*': 'ssh://locked' } };
     scene = await openScene({
+      data: (kazoo) => kazoo.create('/color', 'blue'),
       connections: (server) => [{ ...local(server), ...route }],
       painted: false,
     });
@@ -46,5 +48,29 @@ describe('an SSH key with a passphrase', { tags: 'ssh' }, () => {
     expect(await box.isVisible()).toBe(false);
     await connectFrom('Permission denied');
     expect((await workbench.log()) + (await workbench.userSettings())).not.toContain('w0rd');
+  });
+
+  it('is asked for by a save after the tunnel has dropped', async () => {
+    const { workbench, kazoo } = scene;
+    const { page, quickInput, sideBar } = workbench;
+    await workbench.run('ZooKeeper: Go to Znode…');
+    await quickInput.title('Go to Znode');
+    await quickInput.fill('/color');
+    await quickInput.accept();
+    await expect.poll(() => workbench.editorText()).toBe('blue');
+    await workbench.type('red', 'Control+A');
+    await ssh.bastion.kill();
+    await ssh.bastion.start();
+    await expect.poll(() => sideBar.description('Local')).toContain('Permission denied');
+    await page.keyboard.press('Control+S');
+    await (await Dialog.find(page)).press('Connect and Save');
+    await quickInput.widget.getByText('Enter passphrase for key').waitFor();
+    await workbench.statusItem('Local: not connected').waitFor();
+    const box = quickInput.widget.locator('input[type=password]');
+    await box.fill(SSH_SECRET);
+    await box.press('Enter');
+    await expect
+      .poll(async () => String((await kazoo.get('/color')).data), { timeout: 30_000 })
+      .toBe('red');
   });
 });

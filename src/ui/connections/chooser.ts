@@ -1,6 +1,7 @@
 import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import type { ConnectionProfile } from '../../domain/znodes/connection/connection';
+import { findStoppedLogin } from '../../zk/api/stoppedLogin';
 import type { PickItem } from '../shared/prompts/prompter';
 import type { Services } from '../shared/services';
 import { describeState } from '../shared/text/stateText';
@@ -36,7 +37,9 @@ export class ConnectionChooser {
     const candidates = connections.profiles.filter(({ id, origin }) =>
       which === 'saved'
         ? origin === 'user' || origin === 'workspace'
-        : this.isOpen(id) === (which === 'open'),
+        : which === 'open'
+          ? this.isOpen(id)
+          : this.canConnect(id),
     );
     if (candidates.length === 0) {
       ui.notify({ severity: 'info', message: this.emptyMessage(which) });
@@ -53,7 +56,7 @@ export class ConnectionChooser {
   chooseAction(): Promise<ConnectionChoice> {
     const { connections, ui } = this.services;
     const actions = connections.profiles.map((profile) => {
-      const kind = this.isOpen(profile.id) ? ('disconnect' as const) : ('connect' as const);
+      const kind = this.canConnect(profile.id) ? ('connect' as const) : ('disconnect' as const);
       const label =
         kind === 'connect'
           ? l10n.t('Connect {0}', profile.name)
@@ -87,6 +90,11 @@ export class ConnectionChooser {
 
   private isOpen(id: string): boolean {
     return this.services.sessions.get(id) !== undefined;
+  }
+
+  private canConnect(id: string): boolean {
+    const session = this.services.sessions.get(id);
+    return !session || findStoppedLogin(session.client.state) !== undefined;
   }
 
   private emptyMessage(which: 'saved' | 'open' | 'notOpen'): string {

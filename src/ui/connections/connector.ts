@@ -1,4 +1,5 @@
-import { DisposableOwner } from '../../base/disposable';
+import { within } from '../../base/async';
+import { type Disposable, DisposableOwner } from '../../base/disposable';
 import type { Event } from '../../base/event';
 import * as l10n from '../../base/l10n';
 import { isProblems } from '../../domain/common/problem';
@@ -10,6 +11,7 @@ import type { ConnectionState, ZkClient } from '../../zk/api/client';
 import type { ClientOptions } from '../../zk/api/clientOptions';
 import type { ConnectFailure } from '../../zk/api/connectFailure';
 import { parseConnectString, canonicalAddress } from '../../zk/api/connectString';
+import { findStoppedLogin } from '../../zk/api/stoppedLogin';
 import {
   checkFiles,
   resolveTlsPaths,
@@ -66,8 +68,10 @@ export class Connector extends DisposableOwner {
     const { connections, sessions, files, ui, log } = this.context;
     const open = sessions.get(profile.id);
     if (open) {
-      if (findStoppedLogin(open.client.state)) await this.logIn(profile);
-      return;
+      if (!findStoppedLogin(open.client.state) || !(await this.logIn(profile))) return;
+      const resumed = waitForResume(open.client);
+      this.context.showProgress(resumed);
+      return resumed;
     }
     const parsed = parseConnectString(profile.connectString);
     if (isProblems(parsed)) {
@@ -188,8 +192,19 @@ export class Connector extends DisposableOwner {
   }
 }
 
-const findStoppedLogin = (state: ConnectionState): ConnectFailure | undefined =>
-  'failure' in state && state.failure.kind === 'sshLogin' ? state.failure : undefined;
+/** Waits until a client has noticed a new SSH login, which it does on its next attempt. */
+async function waitForResume(client: OpenSession['client']): Promise<void> {
+  let subscription: Disposable | undefined;
+  const resumed = new Promise<void>((resolve) => {
+    const onState = ({ kind }: ConnectionState): void => {
+      if (kind === 'connected' || kind === 'authFailed' || kind === 'closed') resolve();
+    };
+    subscription = client.onDidChangeState(onState);
+    onState(client.state);
+  });
+  await within(TEST_LIMIT_MS, resumed);
+  subscription?.dispose();
+}
 
 /** Shows where a workspace's connection leads and what of the user's it uses, and asks to go ahead. */
 function askForApproval(

@@ -1,12 +1,12 @@
 import * as l10n from '../../../base/l10n';
 import type { ConnectionState } from '../../../zk/api/client';
 import { describeFailure } from '../../../zk/api/failureText';
+import { findStoppedLogin } from '../../../zk/api/stoppedLogin';
 
 /** Describes the state for a tree item, for example `connected to 127.0.0.1:2181/chroot`. */
 export function describeState(state: ConnectionState | undefined, chroot = ''): string {
-  // Nothing is being retried in this state.
-  if (state && 'failure' in state && state.failure.kind === 'sshLogin')
-    return state.failure.message;
+  const stopped = findStoppedLogin(state);
+  if (stopped) return stopped.message;
   switch (state?.kind) {
     case 'connecting':
       if (state.failure === undefined) return l10n.t('connecting');
@@ -31,6 +31,7 @@ export function describeState(state: ConnectionState | undefined, chroot = ''): 
 
 /** Returns a short label for the state, for tight spaces like the status bar. */
 export function describeStateBriefly(state: ConnectionState): string {
+  if (findStoppedLogin(state)) return l10n.t('not connected');
   switch (state.kind) {
     case 'connecting':
       return l10n.t('connecting');

@@ -11,6 +11,7 @@ import { zlibCodecs } from '../../../services/znodes/subtree/zlibCodecs';
 import { chrootOf } from '../../../zk/api/connectString';
 import { ZkError } from '../../../zk/api/errors';
 import { describeError, describeWriteError } from '../../../zk/api/errorText';
+import { findStoppedLogin } from '../../../zk/api/stoppedLogin';
 import type { Session, SessionChanges, Sessions } from '../../../zk/sessions';
 import { SCHEME } from '../../shared/host/contributions';
 import { findDocument, onDidCloseZnodeDocument } from '../../shared/host/editors';
@@ -173,7 +174,7 @@ export class ZnodeFileSystem extends DisposableOwner implements vscode.FileSyste
 
   async writeFile(uri: vscode.Uri, content: Uint8Array): Promise<void> {
     const save = this.saver.begin(uri);
-    if (!this.find(uri)) await this.saver.offerToConnect(save);
+    if (!this.find(uri, 'write')) await this.saver.offerToConnect(save);
     const address = this.resolve(uri, 'write');
     const { session, path } = address;
     const { shown } = this.getState(uri);
@@ -210,7 +211,7 @@ export class ZnodeFileSystem extends DisposableOwner implements vscode.FileSyste
     // no folders. Return a dummy stat so that the save runs and reports the real problem.
     const isSaving = this.saver.isSaving(uri);
     const unseen = { type: File, ctime: UNSAVED_MTIME, mtime: UNSAVED_MTIME, size: 0 };
-    if (isSaving && !this.find(uri)) return unseen;
+    if (isSaving && !this.find(uri, 'write')) return unseen;
     const address = this.resolve(uri);
     const { session, path } = address;
     const stat = await session.client.exists(path).catch(rethrow(uri, session));
@@ -320,14 +321,16 @@ export class ZnodeFileSystem extends DisposableOwner implements vscode.FileSyste
     return isEditable;
   }
 
-  private find(uri: vscode.Uri): SessionPath | undefined {
+  private find(uri: vscode.Uri, intent: Intent): SessionPath | undefined {
     const znode = parseZnodeUri(uri);
     const session = znode && this.sessions.get(znode.connectionId);
+    // A save would wait in vain for a login that only the user can start.
+    if (intent === 'write' && findStoppedLogin(session?.client.state)) return undefined;
     return session && { session, path: znode.path };
   }
 
   private resolve(uri: vscode.Uri, intent: Intent = 'read'): SessionPath {
-    const address = this.find(uri);
+    const address = this.find(uri, intent);
     if (address) return address;
     const znode = parseZnodeUri(uri);
     if (!znode) throw vscode.FileSystemError.FileNotFound(uri);

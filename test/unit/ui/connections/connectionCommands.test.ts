@@ -658,6 +658,15 @@ describe('choosing a connection', () => {
     },
   );
 
+  it('offers to connect again once the SSH login has stopped', async () => {
+    await world.script().connector.connect(world.profile('local'));
+    const failure = { kind: 'sshLogin', server: 'localhost:2181', message: '' } as const;
+    world.sessions.get('local')?.client.moveTo({ kind: 'suspended', failure });
+    const { chooser } = world.script({ pick: 'Connect Local' }, { pick: 'Local' });
+    expect(await chooser.chooseAction()).toMatchObject({ kind: 'connect' });
+    expect((await chooser.choose(undefined, 'Connect', 'notOpen'))?.id).toBe('local');
+  });
+
   it('offers an action for each connection', async () => {
     const { connector } = world.script();
     await connector.connect(world.profile('local'));

@@ -82,6 +82,12 @@ describe('summarize', () => {
     expect(summarize([local])).toBe('Local: connected');
   });
 
+  it('does not say that it reconnects while the SSH login waits for the user', () => {
+    const failure = { kind: 'sshLogin', server: 'zk1:2181', message: '' } as const;
+    const state = { kind: 'suspended', failure } as const;
+    expect(summarize([{ name: 'Prod', state }])).toBe('Prod: not connected');
+  });
+
   it('counts multiple connections', () => {
     expect(summarize([local, local])).toBe('2 connections');
     expect(summarize([local, lost, local])).toBe('2 of 3 connected');
