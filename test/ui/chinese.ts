@@ -68,7 +68,7 @@ export const chinese = (scene: () => Scene) =>
       await copyFile(`test/sample/plans/${name}`, join(workbench.workspace, name));
       await workbench.openFile(name);
       const page = workbench.webview();
-      await page.getByText(/几乎没有余量/).waitFor();
+      await page.getByText(/增长空间不大/).waitFor();
       await page.getByRole('term').filter({ hasText: '服务器池' }).waitFor();
       await checkLayout(workbench, 'plan-zh');
       await workbench.closeEditors();

@@ -111,7 +111,12 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
     };
     const panel = () => workbench.page.locator('.part.panel');
     /** A progress box is a command's first response, and takes the keyboard before any reply. */
-    const progressShown = () => workbench.quickInput.widget.getByText('Press Escape').waitFor();
+    const progressShown = () =>
+      workbench.quickInput.widget
+        .getByText('Press Escape')
+        .filter({ visible: true })
+        .first()
+        .waitFor();
     const found = () => workbench.webview().getByText('1 result.').waitFor();
     const closePanel = async (): Promise<void> => {
       await workbench.page.keyboard.press('Control+J');
@@ -176,7 +181,11 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
       { name: 'copy', start: runHeld('Duplicate or Copy To…'), notice: WAITING },
       { name: 'acl', start: runHeld('Edit ACL…'), notice: WAITING },
       { name: 'quota', start: menuHeld('Stat, Sizes and Quota', 'Quota…'), notice: WAITING },
-      { name: 'restart', start: runHeld('Rolling Restart…'), notice: WAITING },
+      {
+        name: 'restart',
+        start: () => runHeld('Rolling Restart…')().then(progressShown),
+        notice: WAITING,
+      },
       {
         name: 'admin',
         start: async () => {
