@@ -33,7 +33,11 @@ const ALL_VOTE =
 const IN_ORDER = 'one at a time, **the leader last** (`srvr` shows `Mode: leader`)';
 
 /** Returns Markdown instructions for applying changed settings to running servers. */
-export const restartInstructions = (voters: number, mustMerge: boolean): string[] => [
+export const restartInstructions = (
+  voters: number,
+  mustMerge: boolean,
+  ownAddresses: readonly string[],
+): string[] => [
   '## Apply changes to running servers',
   '',
   ...(mustMerge
@@ -42,12 +46,16 @@ export const restartInstructions = (voters: number, mustMerge: boolean): string[
   'Servers read `zoo.cfg` and `java.env` only when they start. `zkw check CONNECTION --plan PLAN` shows what differs, except JVM flags: keep yours, since a server can’t load its data with a smaller `jute.maxbuffer`. Copy the files, and `zkw restart CONNECTION` restarts them in a safe order. By hand, **only if the server list stays the same**:',
   '',
   ...items([
+    ...(voters > 1 ? ownAddresses.map(ownAddressStep) : []),
     `Copy the files, then restart the servers ${IN_ORDER}.`,
     voters < 3
       ? `With ${pluralize(voters, 'voter')}, **restarting a voter is an outage**.`
       : `Before each restart, ${ALL_VOTE}.`,
   ]),
 ];
+
+const ownAddressStep = (key: string): string =>
+  `\`${key}\` in \`zoo.cfg\` is specific to one server. On each of the others, set it to that server’s own address: a server does not start with another machine’s address.`;
 
 /**
  * Generates a Markdown runbook for moving from the current servers to the planned servers, with the
@@ -85,10 +93,7 @@ export function runbook(
       from.length === 1
         ? 'Note the `Zxid` and `Node count` in the server’s `srvr`: all its data must still be there afterward.'
         : `Now and before each restart, ${ALL_VOTE}. A stage with an outage is the only exception.`,
-      ...ownAddresses.map(
-        (key) =>
-          `\`${key}\` in \`zoo.cfg\` is specific to one server. On each of the others, set it to that server’s own address: a server does not start with another machine’s address.`,
-      ),
+      ...ownAddresses.map(ownAddressStep),
       'Copy the latest snapshot and log from one server to a safe place.',
       ...(mixedListsWarning(from, { membership: to, method: 'restarts' }) === undefined
         ? []

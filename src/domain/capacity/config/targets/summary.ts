@@ -71,7 +71,10 @@ export function summary(
       ? part('runbook', runbook(list.known, servers, how))
       : []),
     ...(targets.has('zoo') && !list.isFixed
-      ? part('restart', restartInstructions(facts.computed.shape.shape.voters, isIncomplete))
+      ? part(
+          'restart',
+          restartInstructions(facts.computed.shape.shape.voters, isIncomplete, how.ownAddresses),
+        )
       : []),
     ...part('values', chartValues(facts)),
   ];

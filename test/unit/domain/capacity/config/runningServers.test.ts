@@ -42,3 +42,8 @@ it.each([
       ?.join(),
   ).toBe(expected);
 });
+
+it('says that a bind address differs per server before it says to copy the files', () => {
+  const own = new Map([['zoo.cfg', 'dataDir=/zk\nclientPortAddress=zk1\n']]);
+  expect(mergedText(facts, 'PLAN.md', own)).toMatch(/specific to one server.*\n.*Copy the files/);
+});
