@@ -11,8 +11,7 @@ import {
 } from '../../domain/health/monitoring/ensembleModel';
 import {
   type EnsembleSample,
-  failsWith,
-  type MemberSample,
+  seemsDown,
   roleOf,
   sampleOf,
   selfReportOf,
@@ -87,10 +86,6 @@ export function buildTiles(
     ),
   ];
 }
-
-/** If no server responds, our own network or tunnel may be down, so only a closed port is evidence. */
-const seemsDown = (member: MemberSample, sample: EnsembleSample): boolean =>
-  sample.members.every(isSilent) ? failsWith(member, 'closedPort') : member.kind === 'unreachable';
 
 function describeQuorum(
   sample: EnsembleSample,

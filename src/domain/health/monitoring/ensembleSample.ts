@@ -127,6 +127,10 @@ export const acceptsNothing = (member: MemberSample): boolean =>
   failsWith(member, 'refused') ||
   failsWith(member, 'connectTimeout');
 
+/** Whether a failed query shows that a server is down. If none responds, our own network or tunnel may be. */
+export const seemsDown = (member: MemberSample, { members }: EnsembleSample): boolean =>
+  members.every(isSilent) ? failsWith(member, 'closedPort') : member.kind === 'unreachable';
+
 /** Whether the server closed a query's connection without an answer, even if it keeps our session. */
 export const hangsUp = (member: MemberSample | undefined): boolean =>
   member?.kind === 'connected' || failsWith(member, 'hangUp');

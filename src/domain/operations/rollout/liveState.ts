@@ -9,6 +9,7 @@ import {
   type MemberSample,
   roleOf,
   sampleOf,
+  seemsDown,
 } from '../../health/monitoring/ensembleSample';
 import { latestEpoch } from '../../health/monitoring/ensembleWindow';
 import type { Totals } from '../../health/monitoring/sample';
@@ -96,7 +97,8 @@ export function readStatus(
     // A server that is joining isn't counted yet either, and may hang up on one query.
     const wasSilent = memberAt(before, server.address)?.kind === 'unreachable';
     const isUncounted = wasSilent && server.isVoter === true && counted === following.length + 1;
-    const isRefused = acceptsNothing(server) && !model.hidden.includes(server);
+    const isRefused =
+      acceptsNothing(server) && seemsDown(server, sample) && !model.hidden.includes(server);
     return isStopped || isUncounted || isRefused ? 'down' : 'unknown';
   }
   if (role !== 'follower' && role !== 'observer') return 'unknown';

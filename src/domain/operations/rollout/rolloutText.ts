@@ -161,6 +161,10 @@ export function listMissing(
   );
 }
 
+/** Whether no server responds and some may still run, as when our own tunnel is down. */
+export const isOutOfReach = (state: RolloutState): boolean =>
+  !state.some(isServerUp) && state.some(({ status }) => status === 'unknown');
+
 /** Says what to do in the state that a rollout stopped in, the most urgent first. */
 export function describeWayOut(state: RolloutState, goal: RolloutGoal): string[] {
   const name = (servers: RolloutState): string => commaList(servers.map(({ label }) => label));
@@ -179,6 +183,12 @@ export function describeWayOut(state: RolloutState, goal: RolloutGoal): string[]
     advice.push(
       l10n.t('First stop server {0}, which serves other data to its clients.', name(diverged)),
     );
+  } else if (isOutOfReach(state) && state.length > 1) {
+    return [
+      l10n.t(
+        'No server responds, but they may still be serving. First check your network or tunnel.',
+      ),
+    ];
   } else if (!hasLeader(state) && state.length > 1) {
     advice.push(
       l10n.t('No clients are served. First start the servers that are down, with unchanged files.'),

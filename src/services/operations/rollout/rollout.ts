@@ -19,6 +19,7 @@ import {
   describeLeftOut,
   describeStatus,
   describeWayOut,
+  isOutOfReach,
 } from '../../../domain/operations/rollout/rolloutText';
 import type { RolloutStep } from '../../../domain/rollout/state';
 import { listSteps } from '../../../domain/rollout/steps';
@@ -200,7 +201,10 @@ class Rollout {
     if (taken.length === 0)
       return { ...outcome, ending: ending === 'failed' ? 'refused' : ending, explanation: reasons };
 
-    const failed = ending === 'failed' && baseline ? listFailed(baseline, state) : [];
+    // Silence from all servers doesn't show that any failed, apart from the one being restarted.
+    const failed = (ending === 'failed' && baseline ? listFailed(baseline, state) : []).filter(
+      ({ id }) => !isOutOfReach(state) || id === baseline?.step?.id,
+    );
     const rows = outcome.rows.map((row) => {
       const server = failed.find(({ id }) => id === row.id);
       return server ? { ...row, phase: 'failed' as const, text: describeStatus(server) } : row;

@@ -98,6 +98,15 @@ describe('the status of a server', () => {
     expect(readStatus(watch(first, server(2), third), 1, false)).toBe(expected);
   });
 
+  it.each([
+    ['refused', 'unknown'],
+    ['connectTimeout', 'unknown'],
+    ['closedPort', 'down'],
+  ] as const)('is, if every server fails with %s, %s', (failure, expected) => {
+    const samples = watch(silent(1, failure), silent(2, failure), silent(3, failure));
+    expect(readStatus(samples, 1, false)).toBe(expected);
+  });
+
   it('is down if it is silent and known to be stopped', () => {
     expect(readStatus(watch(silent(1), server(2), server(3)), 1, true)).toBe('down');
   });

@@ -24,6 +24,11 @@ it('reports an outage before a leader has noticed that its followers are down', 
   expect(advise('vvv', { 2: DEAD, 3: { status: 'unknown' } })).toMatch(/^First repair/);
 });
 
+it('reports no outage if every server is out of reach', () => {
+  const lost = { status: 'unknown' } as const;
+  expect(advise('vvv', { 1: DEAD, 2: lost, 3: lost })).toMatch(/^No server responds.*tunnel/);
+});
+
 it('does not ask why a server that was removed is out of sync', () => {
   const three = toMembership('vvv');
   const goal = { ...GROW, membership: three };
