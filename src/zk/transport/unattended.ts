@@ -11,8 +11,8 @@ import { join } from 'node:path';
 import * as l10n from '../../base/l10n';
 
 /**
- * It answers like an `SshLogin` that has nobody to ask. Unlike the relay in `askpass.ts`, it needs
- * nothing from this process, which a restart command can outlive.
+ * Rejects unknown host keys, skips keys that need a passphrase, and kills ssh at any other prompt.
+ * It doesn't use the relay in `askpass.ts`, because a restart command can outlive this process.
  */
 const SCRIPT = `#!/bin/sh
 [ "$SSH_ASKPASS_PROMPT" = none ] && exit

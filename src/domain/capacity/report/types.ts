@@ -103,7 +103,7 @@ export interface ReportInput {
   readonly help: string;
   /** The formatted value, or the raw value for a choice. */
   readonly text: string;
-  /** What an empty value means, unless it is calculated. */
+  /** The hint to show while the field is empty. Calculated inputs don't set it. */
   readonly placeholder?: string;
   readonly choices?: readonly { readonly value: string; readonly text: string }[];
   /** The value and range of a numeric input, which the user can adjust by dragging. */

@@ -4,7 +4,7 @@ import type { Mark } from '../../../domain/findings/marks';
 import { isEphemeral, type ZnodeStat } from '../../../domain/znodes/stat';
 import type { RowDetail } from './rowDetails';
 
-/** What is known about the znode of a row. */
+/** The stat, findings and application details that a tree row's description is built from. */
 export interface RowFacts {
   /** Undefined until it is loaded. */
   readonly stat: ZnodeStat | undefined;

@@ -102,7 +102,7 @@ describe('the status of a server', () => {
     ['refused', 'unknown'],
     ['connectTimeout', 'unknown'],
     ['closedPort', 'down'],
-  ] as const)('is, if every server fails with %s, %s', (failure, expected) => {
+  ] as const)('after %s from every server is %s', (failure, expected) => {
     const samples = watch(silent(1, failure), silent(2, failure), silent(3, failure));
     expect(readStatus(samples, 1, false)).toBe(expected);
   });
