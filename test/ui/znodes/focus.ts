@@ -1,6 +1,7 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { Commands } from '../../../src/ui/shared/host/contributions';
 import { longIt } from '../../tools/longIt';
 import type { Proxy } from '../../tools/zookeeper/proxy.mjs';
 import { Dialog } from '../support/dialog';
@@ -23,6 +24,26 @@ interface HeldCommand {
   /** Checks that the user can still get to the result, and cleans up. */
   readonly resume?: () => Promise<unknown>;
 }
+
+/**
+ * Holds the window's messages until `deliverTogether()`, which sends them in one chunk. That is how
+ * a busy extension host receives them.
+ */
+const HOLD_MESSAGES = `{
+  const { send } = WebSocket.prototype;
+  const held = new Map();
+  window.heldText = '';
+  WebSocket.prototype.send = function (data) {
+    held.set(this, [...(held.get(this) ?? []), data]);
+    window.heldText += new TextDecoder().decode(data);
+  };
+  window.deliverTogether = () => {
+    WebSocket.prototype.send = send;
+    for (const [socket, chunks] of held) socket.send(new Blob(chunks));
+    held.clear();
+  };
+  undefined;
+}`;
 
 /** Runs in a shared window whose connection *Local* goes through `link`. */
 export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
@@ -430,6 +451,23 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
           for (const path of [`${folder}/cfg`, folder]) await kazoo.delete(path);
       });
     }
+
+    it('asks at once if a command arrives together with the answer to the last dialog', async () => {
+      const { page, modal } = workbench;
+      const deliver = () => page.evaluate<void>('window.deliverTogether?.()');
+      onTestFinished(deliver);
+      await scene().kazoo.create('/_keys/twice/cfg', 'timeout=30', { makepath: true });
+      await menu('twice', 'Delete…');
+      const first = await Dialog.find(page);
+      await page.evaluate(HOLD_MESSAGES);
+      await first.press('Cancel');
+      await menu('twice', 'Delete…');
+      await expect.poll(() => page.evaluate('window.heldText')).toContain(Commands.znodeDelete);
+      await page.evaluate(`window.announced = ''`);
+      await deliver();
+      await expect.poll(async () => (await modal.isVisible()) || announced()).toBe(true);
+      await (await Dialog.find(page)).press('Cancel');
+    });
 
     it('moves the cursor of the tree along with its highlight', async () => {
       for (const name of ['a-clicked', 'a-wanted'])

@@ -33,13 +33,15 @@ export function startRequest(): <T>(task: () => T) => T {
   return (task) => requests.run(request, task);
 }
 
-/** Records that the user is attending to the current request, and therefore to no other. */
+/**
+ * Records that the user is attending to the current request. Other requests are not affected,
+ * because the end of a prompt can be reported after the user's next command has started.
+ */
 export function renewRequest(): void {
-  counts.inputs++;
   Object.assign(requests.getStore() ?? {}, markNow());
 }
 
-/** Records that the user typed or clicked in a text. */
+/** Records that the user typed or clicked in a text, or that a prompt took the keyboard. */
 export function noteUserInput(): void {
   counts.inputs++;
 }

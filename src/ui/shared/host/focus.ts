@@ -111,6 +111,8 @@ export async function askInTurn<T>(
     reminder.show();
     if (!(await Promise.resolve(chosen).finally(() => reminder.dispose()))) return undefined;
   }
+  // Requests that are still running must not replace this question with their own.
+  noteUserInput();
   renewRequest();
   try {
     return await ask();
