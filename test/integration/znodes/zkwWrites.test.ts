@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
+import { deflateSync, gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { patroniTree, solrState, solrTree, type FixtureTree } from '../../fixtures/applications';
 import { AWKWARD_NAMES } from '../../fixtures/unusualZnodes';
@@ -307,6 +307,28 @@ it('zkw set keeps a Java string readable for Java, and its JSON valid', async ()
   expect(await run('set', '/java', '{"a":', '--encode')).toEqual(failure(2, /valid JSON/));
   expect(await run('set', '/java', '{"a":2}', '--encode')).toMatchObject({ code: 0 });
   expect(Buffer.from((await kazoo.get('/java')).data)).toEqual(serialize('{"a":2}'));
+});
+
+it.each([
+  ['UTF-16', Buffer.from('\ufeffcafe', 'utf16le'), 'tea'],
+  ['Latin-1', Buffer.from('café', 'latin1'), 'thé'],
+  ['zlib', deflateSync('cafe'), 'tea'],
+  ['binary', Buffer.from([0, 0, 0, 7]), '8'],
+])('zkw set replaces a %s value with UTF-8 text only with --force', async (name, stored, text) => {
+  const path = `/stored-as-${name}`;
+  await kazoo.create(path, stored);
+  expect(await run('set', path, text)).toEqual(failure(2, /isn’t plain UTF-8 text/));
+  expect(Buffer.from((await kazoo.get(path)).data)).toEqual(stored);
+  expect(await run('set', path, text, '--force')).toMatchObject({ code: 0 });
+  expect(await readText(path)).toBe(text);
+});
+
+it('zkw set needs no --force for text that the value’s readers can decode', async () => {
+  await kazoo.create('/wide', Buffer.from('\ufeffcafe', 'utf16le'));
+  expect(await run('set', '/wide', 'thé', '--encode')).toMatchObject({ code: 0 });
+  expect(Buffer.from((await kazoo.get('/wide')).data).toString('utf16le')).toBe('\ufeffthé');
+  await kazoo.create('/narrow', Buffer.from('café', 'latin1'));
+  expect(await run('set', '/narrow', 'tea')).toMatchObject({ code: 0 });
 });
 
 describe('zkw acl', () => {

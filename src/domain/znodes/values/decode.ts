@@ -189,7 +189,8 @@ function readAs(charset: string, bytes: Uint8Array): DecodedText | undefined {
   return { charset, text: decodeText(utf8), utf8 };
 }
 
-function detectUtf16([first, second]: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
+/** Returns the encoding that a UTF-16 byte order mark names, if the bytes start with one. */
+export function detectUtf16([first, second]: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
   if (first === 0xff && second === 0xfe) return 'utf-16le';
   return first === 0xfe && second === 0xff ? 'utf-16be' : undefined;
 }

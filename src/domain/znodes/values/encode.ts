@@ -6,11 +6,13 @@ import { decodeCharset, encodeCharset } from './charset';
 import type { Coding } from './decode';
 import { closeLayer, openLayer, type Codecs, type LayerKind } from './layers';
 
+const BYTE_ORDER_MARK = '\ufeff';
+
 /**
  * Encodes edited text into the bytes to write to the znode.
  * @param coding the coding that the value was decoded with
  * @param original the previous value, or empty if there was none. It is returned as is if the text
- *   is unchanged. Otherwise its gzip header and base64 style are preserved.
+ *   is unchanged. Otherwise its gzip header, base64 style and UTF-16 byte order mark are preserved.
  * @param text the edited text as UTF-8
  * @returns the bytes, or a sentence that says why the text can't be saved in the value's encoding
  */
@@ -26,7 +28,7 @@ export function encodeValue(
   if (stages && isSame(stages.at(-1), charset, text)) return original;
   const typed = decodeUtf8(text);
   if (typed === undefined) return l10n.t('The text is not valid UTF-8.');
-  const inner = encodeCharset(charset, typed);
+  const inner = encodeCharset(charset, keepByteOrderMark(typed, charset, stages?.at(-1)));
   if (!(inner instanceof Uint8Array)) {
     const character = displayName(inner.character);
     return l10n.t('This znode’s encoding, {0}, cannot represent {1}.', charset, character);
@@ -64,6 +66,13 @@ function open(
     stages.push(bytes);
   }
   return stages;
+}
+
+/** Without its mark, UTF-16 can't be recognized, and Java reads it as big-endian. */
+function keepByteOrderMark(text: string, charset: string, original?: Uint8Array): string {
+  if (!original || !charset.startsWith('utf-16') || text.startsWith(BYTE_ORDER_MARK)) return text;
+  const hadMark = decodeCharset(charset, original.subarray(0, 2)) === BYTE_ORDER_MARK;
+  return hadMark ? BYTE_ORDER_MARK + text : text;
 }
 
 function isSame(inner: Uint8Array | undefined, charset: string, text: Uint8Array): boolean {

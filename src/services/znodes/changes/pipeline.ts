@@ -16,6 +16,7 @@ import { resolvePlan, type ResolvedChanges } from './resolvePlan';
 import {
   findUndoLimits,
   findWarnings,
+  breaksReaders,
   isDenial,
   type UndoLimit,
   type WarningKind,
@@ -230,8 +231,8 @@ function findLockouts({ updates, who }: ResolvedChanges): PermissionLoss[] {
  *   do so because a protected file was renamed
  * - `aclRevoked`: other clients lose permissions
  * - `lockout`: this session will not be able to change the ACL again
- * - `syntaxError`: valid JSON, XML or YAML is replaced with invalid text, or gzip or a Java object
- *   with plain data
+ * - `syntaxError`: valid JSON, XML or YAML is replaced with invalid text, or a value loses its
+ *   encoding, such as gzip or UTF-16
  * - `valueLoss`: a value is destroyed that an undo can't bring back; the rest is still journaled
  * - `noUndo`: undo is turned on, but the change or one of its values is too large for it
  */
@@ -267,9 +268,7 @@ function findConsents(review: Omit<Review, 'consents'>): Consent[] {
     disclosure: review.accessChanges.some(({ kind }) => kind === 'disclosed'),
     aclRevoked: isNew && review.accessChanges.some(({ kind }) => kind === 'revoked'),
     lockout: lockouts.some(({ permission }) => permission === 'admin'),
-    syntaxError:
-      isNew &&
-      (warnings.has('syntaxError') || warnings.has('uncompressed') || warnings.has('unserialized')),
+    syntaxError: isNew && [...warnings.keys()].some(breaksReaders),
     valueLoss: isNew && !!target.journal && !exceedsLimit && destroysValue(review),
     noUndo: exceedsLimit,
   };

@@ -138,6 +138,11 @@ export function describeWarning(kind: WarningKind, names: string): string {
         'The current value of {0} is Java-serialized, and the new one isn’t. To change a Java string, edit it in the editor or use zkw set --encode.',
         names,
       );
+    case 'unencoded':
+      return l10n.t(
+        'The current value of {0} isn’t plain UTF-8 text, and the new one is. Use the encoding that its readers expect. For UTF-16, zlib or a decoder rule, zkw set --encode does that.',
+        names,
+      );
     case 'uncompressed':
       return l10n.t(
         'The current value of {0} is gzip, and the new one isn’t. Compress it with gzip first.',

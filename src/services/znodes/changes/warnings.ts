@@ -1,3 +1,4 @@
+import { isAscii } from 'node:buffer';
 import { setImmediate } from 'node:timers/promises';
 import { groupBy } from '../../../domain/common/groupBy';
 import { decodeLeniently, decodeUtf8 } from '../../../domain/common/textCoding';
@@ -5,8 +6,8 @@ import { OPEN_ACL, PERMISSIONS, type AclEntry } from '../../../domain/znodes/acl
 import { parseSequence } from '../../../domain/znodes/names';
 import { baseName, parentPath, type ZPath } from '../../../domain/znodes/path';
 import { nextSequence } from '../../../domain/znodes/stat';
-import { isGzip } from '../../../domain/znodes/text';
-import { decodeValue, type DecodedValue } from '../../../domain/znodes/values/decode';
+import { decodeText, isGzip } from '../../../domain/znodes/text';
+import { decodeValue, detectUtf16, type DecodedValue } from '../../../domain/znodes/values/decode';
 import { isJavaSerialized } from '../../../domain/znodes/values/javaString';
 import { findSyntaxRegression } from '../../../domain/znodes/values/syntax';
 import type { ZkReader } from '../../../zk/api/client';
@@ -40,7 +41,13 @@ export type WarningKind =
   /** The value was a serialized Java object, and the new one isn't. */
   | 'unserialized'
   /** The value was compressed with gzip, and the new one isn't. */
-  | 'uncompressed';
+  | 'uncompressed'
+  /** The value was binary or in any other encoding, and the new one is plain UTF-8 text. */
+  | 'unencoded';
+
+/** Whether a warning predicts that the value's readers can no longer parse it. */
+export const breaksReaders = (kind: WarningKind): boolean =>
+  ['syntaxError', 'unserialized', 'uncompressed', 'unencoded'].includes(kind);
 
 /** Whether a warning predicts that the server will reject a write. */
 export const isDenial = (kind: WarningKind): boolean =>
@@ -75,7 +82,8 @@ export async function findWarnings(changes: ResolvedChanges): Promise<Warnings<W
       const after = decodeValue(path, data, [], zlibCodecs);
       if (breaksSyntax(path, before, after, data)) warnings.add('syntaxError', path);
       if (isForJava(before) && !isForJava(after)) warnings.add('unserialized', path);
-      if (losesCompression(currentData, data)) warnings.add('uncompressed', path);
+      else if (losesCompression(currentData, data)) warnings.add('uncompressed', path);
+      else if (losesEncoding(currentData, data)) warnings.add('unencoded', path);
       await setImmediate(); // parsing thousands of values must not block the extension host
     }
     if (!currentAcl) continue;
@@ -132,6 +140,14 @@ function findUndeletable({ deletes, parents, who }: ResolvedChanges): ZPath[] {
 /** Whether a gzip value is replaced with one that a reader who expects gzip can't unpack. */
 export function losesCompression(before: Uint8Array, after: Uint8Array): boolean {
   return isGzip(before) && after.length > 0 && !isGzip(after);
+}
+
+/** Whether plain UTF-8 text replaces a value whose readers expect something else. */
+function losesEncoding(before: Uint8Array, after: Uint8Array): boolean {
+  if (decodeText(before) !== undefined || !decodeText(after)) return false;
+  // Latin-1, GBK and the like have no control bytes below a tab, and encode ASCII as UTF-8 does.
+  const isLegacyText = !detectUtf16(before) && before.every((byte) => byte >= 0x09);
+  return !(isLegacyText && isAscii(after));
 }
 
 function isForJava({ coding, bytes }: DecodedValue): boolean {
