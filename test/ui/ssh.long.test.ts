@@ -47,6 +47,9 @@ describe('an SSH key with a passphrase', { tags: 'ssh' }, () => {
     await expect.poll(() => sideBar.description('Local')).toContain('Permission denied');
     expect(await box.isVisible()).toBe(false);
     await connectFrom('Permission denied');
+    await sideBar.click('Local', 'color');
+    await expect.poll(() => workbench.editorText()).toBe('blue');
+    await workbench.closeEditors();
     expect((await workbench.log()) + (await workbench.userSettings())).not.toContain('w0rd');
   });
 
