@@ -76,4 +76,37 @@ describe('an SSH key with a passphrase', { tags: 'ssh' }, () => {
       .poll(async () => String((await kazoo.get('/color')).data), { timeout: 30_000 })
       .toBe('red');
   });
+
+  it('is asked for when a rollout continues without its tunnel', async () => {
+    const { workbench } = scene;
+    const { page, quickInput, sideBar } = workbench;
+    const press = (name: string) =>
+      workbench.webview().locator('.rollout').getByRole('button', { name, exact: true }).click();
+    await workbench.run('ZooKeeper: Rolling Restart…');
+    await quickInput.option('Guide Me…').waitFor();
+    await quickInput.accept();
+    await workbench.modal.getByRole('button', { name: 'Restart', exact: true }).click();
+    // Declining the outage ends the rollout. A question that comes late waits behind a button.
+    const consent = workbench.modal.filter({ hasText: 'Accept an outage?' });
+    const deferred = workbench.statusItem('Waiting for your answer');
+    await consent.or(deferred).waitFor();
+    if (await deferred.isVisible()) {
+      const notice = await workbench.notifications.find('Waiting for your answer');
+      await notice.getByRole('button', { name: 'Answer…', exact: true }).click();
+    }
+    await consent.getByRole('button', { name: 'Cancel' }).click();
+    await workbench.webview().getByText('Local: nothing was changed').first().waitFor();
+
+    await ssh.bastion.kill();
+    await ssh.bastion.start();
+    await expect.poll(() => sideBar.description('Local')).toContain('Permission denied');
+    await press('Continue…');
+    await quickInput.widget.getByText('Enter passphrase for key').waitFor();
+    const box = quickInput.widget.locator('input[type=password]');
+    await box.fill(SSH_SECRET);
+    await box.press('Enter');
+    const preview = await Dialog.find(page);
+    expect(await preview.text()).toContain('Restart the servers one at a time?');
+    await preview.press('Cancel');
+  });
 });

@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import { DisposableStore, type Disposable } from '../../../base/disposable';
 import { registerCommands } from '../../shared/host/commands';
 import { Commands } from '../../shared/host/contributions';
+import { reconnectIfNeeded } from '../../shared/host/reconnect';
 import { ResponseDocuments } from '../../shared/host/responseDocuments';
 import { chooseSession } from '../../shared/prompts/chooseSession';
 import type { Services } from '../../shared/services';
@@ -15,6 +16,7 @@ export function registerBalance(services: Services): Disposable {
     const session = await chooseSession(services, row?.connectionId);
     const sampler = session && (await samplers.get()).of(session.id);
     if (!session || !sampler) return;
+    await reconnectIfNeeded(services.sessions, session.id);
     const { ClientReader } = await import('../../../services/operations/balance/clientReader');
     const { rebalanceClients } = await import('./rebalanceClients');
     const setting = connections.commandSetting(session.id, 'rebalancePrefix');

@@ -1,6 +1,5 @@
 import * as vscode from 'vscode';
 import * as l10n from '../../../base/l10n';
-import { UserError } from '../../../base/userError';
 import { commaList } from '../../../domain/common/joinText';
 import {
   describeMemberChange,
@@ -19,6 +18,7 @@ import { previewRollout } from '../../../services/operations/rollout/preview';
 import type { Resize } from '../../../services/operations/rollout/resize';
 import { listWays } from '../../../services/operations/rollout/ways';
 import { Commands } from '../../shared/host/contributions';
+import { reconnectIfNeeded } from '../../shared/host/reconnect';
 import { chooseRealSession, chooseSession } from '../../shared/prompts/chooseSession';
 import type { Decision } from '../../shared/prompts/prompter';
 import type { Services } from '../../shared/services';
@@ -76,6 +76,7 @@ export async function startRollout(services: Services, choices: RolloutChoices):
   };
   if (isRunning()) return showHealth();
 
+  await reconnectIfNeeded(sessions, connectionId);
   await session.writer.checkEnsemble?.();
   const profile = connections.find(connectionId) ?? { name: connectionId };
   const isReadOnly = session.writer.refusal === 'readOnlyConnection';
@@ -182,8 +183,7 @@ export async function startRollout(services: Services, choices: RolloutChoices):
   });
   const again = async (change: Partial<RolloutChoices>) => {
     // Otherwise these answers would be applied to whichever connection is open.
-    if (!sessions.get(connectionId))
-      throw new UserError(l10n.t('Connect to a ZooKeeper ensemble first.'));
+    await reconnectIfNeeded(sessions, connectionId);
     await startRollout(services, { ...choices, connectionId, request, way, ...change });
   };
   if (answer === 'health') await showHealth();

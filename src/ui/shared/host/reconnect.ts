@@ -1,0 +1,23 @@
+import * as vscode from 'vscode';
+import { findStoppedLogin } from '../../../zk/api/stoppedLogin';
+import type { Sessions } from '../../../zk/sessions';
+import { Canceled } from '../prompts/prompter';
+import { Commands } from './contributions';
+
+/**
+ * Runs *Connect* if a connection won't come back by itself: it is closed, or its SSH login needs
+ * the user.
+ * @throws `Canceled` if that doesn't help, since *Connect* has already said why
+ */
+export async function reconnectIfNeeded(
+  sessions: Pick<Sessions, 'get'>,
+  connectionId: string,
+): Promise<void> {
+  const needsUser = (): boolean => {
+    const session = sessions.get(connectionId);
+    return !session || findStoppedLogin(session.client.state) !== undefined;
+  };
+  if (!needsUser()) return;
+  await vscode.commands.executeCommand(Commands.connectionConnect, { connectionId });
+  if (needsUser()) throw new Canceled();
+}
