@@ -150,6 +150,29 @@ describe.concurrent('a rolling restart', { timeout: 60_000 }, () => {
     t.expect([explanation[0], acted]).toEqual(['Server 2 went down unexpectedly.', [1]]);
   });
 
+  it('blames no other server when all are out of reach', async (t) => {
+    const { ensemble, run } = await setUp(t);
+    let texts: string[] = [];
+    const loseTunnel = async () => {
+      await ensemble.stop();
+      // A forwarded port hangs up once its far end is gone.
+      for (const { address } of ensemble.servers) {
+        const forwarder = createServer((socket) => socket.destroy());
+        t.onTestFinished(() => void forwarder.close());
+        forwarder.listen(Number(address.split(':')[1]), '127.0.0.1');
+      }
+      await t.expect
+        .poll(() => texts.slice(1), { timeout: 20_000 })
+        .toEqual(['no response', 'no response']);
+      throw new Error('Broken pipe.');
+    };
+    const { rows, explanation } = await run(loseTunnel, {
+      onProgress: ({ rows }) => (texts = rows.map(({ text }) => text)),
+    });
+    t.expect(explanation.join(' ')).toMatch(/^Broken pipe.*check your network or tunnel/);
+    t.expect(rows.map(({ phase }) => phase)).toEqual(['failed', 'pending', 'pending']);
+  });
+
   it('withdraws a step that a person has yet to take when another server fails', async (t) => {
     const { ensemble, run } = await setUp(t);
     const { explanation } = await run(() => ensemble.stopServer(2), { isManual: true });
