@@ -16,8 +16,12 @@ import { askFilesToOpen } from '../shared/host/focus';
 import { Canceled, type Prompter } from '../shared/prompts/prompter';
 import type { Services } from '../shared/services';
 
+/** Each connection's last typed command until it has worked, so that a typo can be corrected. */
+const drafts = new Map<string, string>();
+
 /**
- * Reads a connection's logs, and asks how if it doesn't know yet.
+ * Reads a connection's logs, and asks how if it doesn't know yet. A command is saved only once it
+ * has printed a log, because rollouts and `zkw` then run it without asking.
  * @param askAgain whether to ask even so
  * @throws `Canceled` if the user cancels
  */
@@ -35,7 +39,11 @@ export async function readConnectionLogs(
   const setting = connections.commandSetting(connectionId, 'logCommand');
   const saved = setting.read();
   const known = askAgain ? undefined : findLogOrigin(saved, profile.addressMap);
-  const offered = [saved, ...suggestLogCommands(profile.addressMap)];
+  const offered = [
+    drafts.get(connectionId) ?? '',
+    saved,
+    ...suggestLogCommands(profile.addressMap),
+  ];
   const origin = known ?? (await askCommand(ui, title, offered));
   if (origin === undefined) {
     const files = await askFilesToOpen({ title, canSelectMany: true });
@@ -45,7 +53,8 @@ export async function readConnectionLogs(
     );
     return { logs, gaps: [] };
   }
-  if (typeof origin === 'string' && origin !== saved) await setting.save(origin);
+  const isNew = typeof origin === 'string' && origin !== saved;
+  if (isNew) drafts.set(connectionId, origin);
   const read = await prepareServerLogs({
     origin,
     connectString: profile.connectString,
@@ -58,6 +67,10 @@ export async function readConnectionLogs(
   });
   const result = await ui.progress(progress, read);
   const useless = result.logs.every(({ problem }) => problem !== undefined);
+  if (isNew && !useless) {
+    await setting.save(origin);
+    drafts.delete(connectionId);
+  }
   const message =
     result.gaps[0]?.reason ?? (useless && l10n.t('The command printed no ZooKeeper log.'));
   if (message) {
