@@ -96,6 +96,7 @@ export async function startSshServers({ hasPasswords = false } = {}) {
   await copyFile(file('user'), file('locked'));
   await run('ssh-keygen', ['-p', '-a', '1', '-N', SSH_SECRET, '-f', file('locked')]);
   if (hasPasswords) await writeAccounts(folder);
+  await writeFile(file('banner'), 'Authorized use only.\n'.repeat(20));
   const prefix = hasPasswords ? ['unshare', '-m', 'sh', '-c', OWN_ACCOUNTS, folder] : [];
   const ports = await freePorts(2);
   const servers = await Promise.all(
@@ -104,6 +105,7 @@ export async function startSshServers({ hasPasswords = false } = {}) {
         ...[`Port ${port}`, 'ListenAddress 127.0.0.1', `HostKey ${file('host')}`, 'PidFile none'],
         ...[`AuthorizedKeysFile ${file('user.pub')}`, 'StrictModes no', 'UsePAM no'],
         `PasswordAuthentication ${hasPasswords ? 'yes' : 'no'}`,
+        ...['Match User guest', `Banner ${file('banner')}`],
       ];
       await writeFile(file(`sshd${index}`), `${lines.join('\n')}\n`);
       const server = new Sshd(file(`sshd${index}`), port, prefix);

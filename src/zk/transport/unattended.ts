@@ -2,6 +2,9 @@
  * Keeps the user's commands from locking their SSH account. Without a terminal, ssh answers its own
  * password prompts with empty passwords, and `BatchMode` doesn't reach the ssh of a jump host or a
  * script. The environment does, so it names an `SSH_ASKPASS` program that ends the ssh that asks.
+ *
+ * The commands don't share our tunnel's login: it ends with this process, which would cut a restart
+ * short. A ControlMaster that the user opens outlives us.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -22,6 +25,15 @@ case $1 in
   *) printf '%s\\n' "$ZKW_ASKPASS_REFUSAL" >&2; kill -9 "$PPID" ;;
 esac
 `;
+
+/** What a command prints when its ssh is ended. Errors quote as few as 200 characters of it. */
+export const describeSshRefusal = (): string =>
+  l10n.t(
+    'ssh asks for a password or a code. Add your key to the agent, or put “{0}” at the top of ~/.ssh/config and log in to the host that asks: “{1}”.',
+    'ControlPath ~/.ssh/%C',
+    // Unlike `-M`, this replaces a socket that a crash has left behind.
+    'ssh -fN -oControlMaster=auto HOST',
+  );
 
 export interface UnattendedEnvironment {
   readonly env: NodeJS.ProcessEnv;
@@ -51,9 +63,7 @@ export async function prepareUnattended(): Promise<UnattendedEnvironment> {
       // it would break commands that supply one, such as sshpass.
       SSH_ASKPASS_REQUIRE: undefined,
       ...(!process.env['DISPLAY'] && { DISPLAY: 'none' }),
-      ZKW_ASKPASS_REFUSAL: l10n.t(
-        'ssh asks for a password or a code. Add your key to the agent, or open a ControlMaster.',
-      ),
+      ZKW_ASKPASS_REFUSAL: describeSshRefusal(),
     };
     return { env, release };
   }

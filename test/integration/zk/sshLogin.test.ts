@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { open } from 'node:fs/promises';
+import { open, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -82,7 +82,7 @@ it('lets a server command skip a locked key, but not accept a new host key', asy
 });
 
 /** Closes one connection through `ssh HOST`. As in the editor, there is no terminal. */
-function closeThrough(host: string) {
+function closeThrough(...args: string[]) {
   const servers = {
     options: { timeoutMs: 5_000, now: Date.now, isAllowed: () => true },
     serverAt: (address: string) => ({
@@ -94,7 +94,7 @@ function closeThrough(host: string) {
     }),
   };
   const clients = parseCons(' /192.0.2.2:1[1](queued=0,sid=0x1)', 's1');
-  const closer = prefixCloser(servers, ['setsid', '-w', 'ssh', host], ['192.0.2.1:2181']);
+  const closer = prefixCloser(servers, ['setsid', '-w', 'ssh', ...args], ['192.0.2.1:2181']);
   return closer.close(clients, () => Promise.resolve(true));
 }
 
@@ -127,7 +127,7 @@ describe.runIf(hasPasswords)('with a password', () => {
       const error: unknown = await act().catch((reason: unknown) => reason);
       await expect.poll(() => countInLog(GAVE_UP)).toBe(1);
       expect(countInLog('Failed')).toBe(0);
-      expect(String(error)).toContain('ssh asks for a password or a code. Add your key');
+      expect(String(error)).toMatch(/ssh asks for a password or a code.*“ssh .* HOST”/);
     });
   });
 
@@ -165,6 +165,40 @@ describe.runIf(hasPasswords)('with a password', () => {
     expect(master.output).not.toContain('forwarding listening');
     await promisify(execFile)('ssh', ['-O', 'exit', 'shared']);
     await master.exitCode;
+  });
+
+  it('runs commands after the steps in the error, which the manual also has', async () => {
+    const run = (isAction: boolean) =>
+      runServerCommand(
+        ['ssh', '-J', 'password', 'inner', 'echo done'],
+        new AbortController().signal,
+        { isAction },
+      );
+    const error = await run(false).catch(String);
+    const [, setting = '', login = ''] = /“(ControlPath .*?)”.*“(ssh .*?) HOST”/.exec(error) ?? [];
+    for (const page of ['connect.md', 'connect.zh-cn.md']) {
+      const manual = await readFile(
+        join(import.meta.dirname, '../../../media/docs/znodes', page),
+        'utf8',
+      );
+      for (const step of [setting, `${login} bastion`]) expect(manual).toContain(`\`${step}\``);
+    }
+    const config = join(ssh.folder, 'config');
+    const before = await readFile(config, 'utf8');
+    await writeFile(config, `${setting.replace('~/.ssh', ssh.folder)}\n${before}`);
+    onTestFinished(async () => {
+      await promisify(execFile)('ssh', ['-O', 'stop', 'password']).finally(() =>
+        writeFile(config, before),
+      );
+    });
+    const terminal = await runUntil(`${login} password && echo ready && cat`, /password: /);
+    await terminal.type(`${SSH_SECRET}\r`, /ready/);
+    expect(await run(false)).toContain('done');
+    // Only now is the master known to have left the terminal.
+    await terminal.close();
+    expect(await run(true)).toContain('done');
+    expect(await closeThrough('behind-password', 'echo')).toHaveLength(1);
+    expect([countInLog('Accepted'), countInLog('Failed')]).toEqual([1, 0]);
   });
 
   longIt('asks once, never becomes a master, and never asks in the background', async () => {
