@@ -27,7 +27,9 @@ export function describeStatus({
 export function describePhase(
   server: RolloutServer,
   remaining: readonly RolloutStep[],
-  current: { readonly step: RolloutStep; readonly hasHappened: boolean } | undefined,
+  current:
+    | { readonly step: RolloutStep; readonly hasHappened: boolean; readonly isManual?: boolean }
+    | undefined,
   isTouched: boolean,
 ): Pick<RolloutRow, 'phase' | 'text'> {
   const [{ id }, text] = [server, describeStatus(server)];
@@ -42,10 +44,21 @@ export function describePhase(
     const status = server.status === 'synced' ? 'lagging' : server.status;
     return current.hasHappened
       ? { phase: 'syncing', text: describeStatus({ ...server, status }) }
-      : { phase: 'acting', text: withPurpose(acting, current.step) };
+      : {
+          phase: 'acting',
+          text: current.isManual ? describeWait(server) : withPurpose(acting, current.step),
+        };
   }
   if (remaining.some((step) => step.id === id)) return { phase: 'pending', text };
   return { phase: isTouched ? 'done' : 'unchanged', text };
+}
+
+/** A silent server may have crashed after the user took the step, so it isn't “waiting for you”. */
+function describeWait(server: RolloutServer): string {
+  if (isServerUp(server)) return l10n.t('waiting for you');
+  return server.status === 'down' && !server.mayBeHung
+    ? l10n.t('down, waiting for it to start')
+    : describeStatus(server);
 }
 
 /** Describes the quorum, each server's status, and the lists if they differ. */

@@ -136,7 +136,8 @@ export class RolloutTracker {
     taken: readonly RolloutStep[] = [],
     current?: RolloutStep,
   ): Omit<RolloutProgress, 'finished'> {
-    const acting = current && { step: current, hasHappened: !this.pending };
+    const isManual = !!this.driver?.isManual && current?.action !== 'reconfig';
+    const acting = current && { step: current, hasHappened: !this.pending, isManual };
     const rows = this.state.map((server) => ({
       id: server.id,
       label: server.label,

@@ -152,9 +152,7 @@ export class RolloutRun implements ShownRollout {
         const row = { ...given, host: displayName(given.host), version: releases.get(given.id) };
         if (ending && (row.phase === 'acting' || row.phase === 'syncing'))
           return { ...row, phase: 'pending' };
-        return row.phase === 'acting' && this.instruction
-          ? { ...row, text: l10n.t('waiting for you') }
-          : row;
+        return row;
       }),
       laterSteps: ending || watch ? steps : steps.slice(1),
       instruction: this.instruction,

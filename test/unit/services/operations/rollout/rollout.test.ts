@@ -236,6 +236,22 @@ describe.concurrent('a rolling restart', { timeout: 60_000 }, () => {
     t.expect(await first).toMatchObject({ ending: 'canceled', finished: 1 });
   });
 
+  it('says when the server of a guided step has gone down', async (t) => {
+    const { ensemble, run } = await setUp(t);
+    const cancel = new AbortController();
+    let text: string | undefined;
+    const running = run(() => Promise.resolve(), {
+      isManual: true,
+      signal: cancel.signal,
+      onProgress: ({ rows }) => (text = rows[0]?.text),
+    });
+    await t.expect.poll(() => text, { timeout: 20_000 }).toBe('waiting for you');
+    await ensemble.stopServer(1);
+    await t.expect.poll(() => text, { timeout: 20_000 }).toBe('down, waiting for it to start');
+    cancel.abort();
+    await running;
+  });
+
   it('names the rest after a failed command, and restarts every server the next time', async (t) => {
     const { run, restart, acted } = await setUp(t);
     const outcome = await run((id) =>

@@ -111,3 +111,13 @@ it('suggests a command that goes through the SSH host of the connection', async 
   await driver?.act({ step, host: 'zk1' } as never, new AbortController().signal);
   expect(run.view.instruction?.command).toBe('ssh -J jump zk1 sudo systemctl restart zookeeper');
 });
+
+it('shows the status of a server next to the instruction for it', async () => {
+  const { run } = await completeRollout();
+  const [options, driver] = runRollout.mock.lastCall ?? [];
+  const step = { action: 'restart', id: 1, label: '1' };
+  await driver?.act({ step, host: 'zk1' } as never, new AbortController().signal);
+  const row = { id: 1, label: '1', host: 'zk1', phase: 'acting', text: 'no response' } as const;
+  options?.onProgress?.({ rows: [row], remaining: [], finished: 0 });
+  expect(run.view.rows).toMatchObject([row]);
+});
