@@ -3,6 +3,7 @@ import { type EnsembleModel, modelEnsemble } from '../../health/monitoring/ensem
 import {
   acceptsNothing,
   failsWith,
+  isSilent,
   selfReportOf,
   type EnsembleSample,
   memberAt,
@@ -126,7 +127,10 @@ export function readSilence(
   });
   // A server that wakes up hangs up on the queries that have waited for it.
   if (before === 'timeout' && (now === 'timeout' || now === 'hangUp')) return { wasPaused: true };
-  return now === undefined || now === 'timeout' ? {} : { wasDown: true };
+  // If several servers all fall silent, our own tunnel may be down instead.
+  const members = samples.at(-1)?.members ?? [];
+  const isOutOfReach = members.length > 1 && members.every(isSilent) && now !== 'closedPort';
+  return now === undefined || now === 'timeout' || isOutOfReach ? {} : { wasDown: true };
 }
 
 /**

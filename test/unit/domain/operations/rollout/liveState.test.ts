@@ -274,4 +274,13 @@ describe('a silent server', () => {
     );
     expect(readSilence(samples, 's1')).toEqual(expected);
   });
+
+  it.each([
+    ['refused', {}],
+    ['hangUp', {}],
+    ['closedPort', { wasDown: true }],
+  ] as const)('gives, if every server fails with %s, %j', (failure, expected) => {
+    const samples = watch(silent(1, failure), silent(2, failure), silent(3, failure));
+    expect(readSilence(samples, 's1')).toEqual(expected);
+  });
 });
