@@ -4,6 +4,15 @@ import { Dialog } from './support/dialog';
 import { cleanUpAfterFailures } from './support/failures';
 import { local, openScene, type Scene } from './support/scene';
 
+/** Delays the window's messages to the extension host from now on, as a slow remote window does. */
+const ADD_WINDOW_LATENCY = `{
+  const { send } = WebSocket.prototype;
+  WebSocket.prototype.send = function (data) {
+    setTimeout(() => send.call(this, data), 400);
+  };
+  undefined;
+}`;
+
 // This needs its own window, because the test's `ssh` must be on the PATH when VS Code starts.
 describe('an SSH key with a passphrase', { tags: 'ssh' }, () => {
   let scene: Scene;
@@ -85,15 +94,15 @@ describe('an SSH key with a passphrase', { tags: 'ssh' }, () => {
     await workbench.run('ZooKeeper: Rolling Restart…');
     await quickInput.option('Guide Me…').waitFor();
     await quickInput.accept();
-    await workbench.modal.getByRole('button', { name: 'Restart', exact: true }).click();
-    // Declining the outage ends the rollout. A question that comes late waits behind a button.
+    const restart = workbench.modal.getByRole('button', { name: 'Restart', exact: true });
+    await restart.waitFor();
+    // The Health page opens next. Its tab is reported late, but that isn't the user moving on.
+    await page.evaluate(ADD_WINDOW_LATENCY);
+    await restart.click();
     const consent = workbench.modal.filter({ hasText: 'Accept an outage?' });
-    const deferred = workbench.statusItem('Waiting for your answer');
-    await consent.or(deferred).waitFor();
-    if (await deferred.isVisible()) {
-      const notice = await workbench.notifications.find('Waiting for your answer');
-      await notice.getByRole('button', { name: 'Answer…', exact: true }).click();
-    }
+    await consent.or(workbench.statusItem('Waiting for your answer')).waitFor();
+    expect(await consent.isVisible()).toBe(true);
+    // Declining the outage ends the rollout.
     await consent.getByRole('button', { name: 'Cancel' }).click();
     await workbench.webview().getByText('Local: nothing was changed').first().waitFor();
 

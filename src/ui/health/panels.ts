@@ -28,7 +28,7 @@ import type { EnsembleSamplers } from '../../services/health/monitor/samplers';
 import { ClientReader } from '../../services/operations/balance/clientReader';
 import { RateLimiter } from '../../zk/api/rateLimiter';
 import { Commands, HEALTH_VIEW, PlanCommands } from '../shared/host/contributions';
-import { askFileToSave } from '../shared/host/focus';
+import { askFileToSave, expectTab } from '../shared/host/focus';
 import { saveFile } from '../shared/host/saveFile';
 import { watchFile } from '../shared/host/watchFile';
 import { WebviewHost } from '../shared/host/webviewHost';
@@ -72,10 +72,11 @@ export class HealthPanels {
   /** Opens or reveals a connection's page. */
   show(connectionId: string): HealthPage {
     const open = this.pages.get(connectionId);
-    open?.panel.reveal();
-    if (open) return open;
     const name = this.services.connections.find(connectionId)?.name ?? connectionId;
     const title = l10n.t('{0} Health', plainText(name));
+    expectTab(open?.panel.title ?? title);
+    open?.panel.reveal();
+    if (open) return open;
     const panel = vscode.window.createWebviewPanel(HEALTH_VIEW, title, vscode.ViewColumn.Active);
     return this.attach(panel, connectionId);
   }

@@ -15,6 +15,16 @@ import {
 /** The input fields that VS Code exposes as documents, but not as editors. */
 const INPUT_SCHEMES = new Set(['vscode-scm', 'chatSessionInput', 'comment']);
 
+let expectedTitle: string | undefined;
+
+/**
+ * Call this when opening or revealing a webview panel. VS Code has no promise for that, so its tab
+ * can be reported long after `runOwnMove` has ended, and would look like the user's move.
+ */
+export function expectTab(title: string): void {
+  if (vscode.window.tabGroups.activeTabGroup.activeTab?.label !== title) expectedTitle = title;
+}
+
 /** Follows as much of the user's activity as VS Code reports. */
 export function watchUserActivity(): vscode.Disposable {
   const { window, workspace, TextEditorSelectionChangeKind: Kind } = vscode;
@@ -25,6 +35,10 @@ export function watchUserActivity(): vscode.Disposable {
     const before = active;
     active = keyOf(tabGroups.activeTabGroup.activeTab);
     if (active === before) return;
+    if (expectedTitle && tabGroups.activeTabGroup.activeTab?.label === expectedTitle) {
+      expectedTitle = undefined;
+      return;
+    }
     // A tab that closed or got a new title was not left for another.
     const remains = tabGroups.all.some(({ tabs }) => tabs.some((tab) => keyOf(tab) === before));
     if (remains || before === undefined) noteUserMove();
