@@ -1,5 +1,5 @@
 import { ascending, descending, max } from 'd3';
-import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import * as l10n from '../../src/base/l10n';
 import { formatCount } from '../../src/domain/common/numbers';
 import { describeLevel, sharePercent } from '../../src/domain/rings/placement/loadLevel';
@@ -7,6 +7,7 @@ import { Bar, Button, type TableColumn } from '../shared/components';
 import { openSections } from '../shared/host';
 import { useRing, useWhatIf } from './context';
 import { type Distribution, LEVEL_MARKS, type ServerShare } from './distribution';
+import { type ServerRow, useHeldRows } from './heldRows';
 import { abbreviateName } from './labels';
 import { createServerColumns, type ServerColumn } from './serverColumns';
 import { useRowWindow, VirtualTable, VISIBLE_ROWS } from './virtualTable';
@@ -25,6 +26,7 @@ export function ServerTable() {
   const { isAssigned } = snapshot;
   const [filter, setFilter] = useState('');
   const [isAdding, setIsAdding] = useState(false);
+  const [hasPointer, setHasPointer] = useState(false);
   const [sort, setSort] = useState({ title: '', isDescending: false });
   const [showsAll, setShowsAll] = useState(openSections.get('columns') ?? false);
   const name: ServerColumn = {
@@ -34,11 +36,15 @@ export function ServerTable() {
   };
   const data = createServerColumns(ring);
   const sorter = [name, ...data].find(({ title }) => title === sort.title);
-  const rows = parts.all.filter(({ server }) =>
+  const matches = parts.all.filter(({ server }) =>
     `${server.label} ${server.zone}`.toLowerCase().includes(filter.toLowerCase()),
   );
   const order = sort.isDescending ? descending : ascending;
-  if (sorter) rows.sort((a, b) => order(sorter.value(a), sorter.value(b)));
+  if (sorter) matches.sort((a, b) => order(sorter.value(a), sorter.value(b)));
+  const rows = useHeldRows(matches, hasPointer, JSON.stringify([sort, filter]));
+  // The profile is above the rows, so it would move them too.
+  const hasProfile = useRef(false);
+  if (!hasPointer) hasProfile.current = parts.all.length > VISIBLE_ROWS;
   const view = useRowWindow(rows.length);
   useLayoutEffect(() => {
     if (selected && rows.includes(selected)) view.reveal(rows.indexOf(selected));
@@ -46,9 +52,13 @@ export function ServerTable() {
   // A what-if's new owner is not followed, because that would scroll its Undo button away.
   const { typed } = ring.trace;
   const owner = parts.byIndex[typed?.owner ?? -1];
-  useLayoutEffect(() => {
+  const revealOwner = (): void => {
     if (owner && rows.includes(owner)) view.reveal(rows.indexOf(owner));
-  }, [typed?.key, owner?.server.address]);
+  };
+  useLayoutEffect(revealOwner, [typed?.key]);
+  useLayoutEffect(() => {
+    if (!hasPointer) revealOwner();
+  }, [owner?.server.address]);
 
   const sortable = (column: ServerColumn): TableColumn<ServerShare> => {
     const isDescending = column === sorter ? !sort.isDescending : column.kind === 'number';
@@ -94,15 +104,23 @@ export function ServerTable() {
     setShowsAll(!showsAll);
   };
   return (
-    <div class="server-list">
-      {parts.all.length > VISIBLE_ROWS && <LoadProfile parts={parts} />}
+    <div
+      class="server-list"
+      onPointerEnter={() => setHasPointer(true)}
+      onPointerLeave={() => setHasPointer(false)}
+    >
+      {hasProfile.current && <LoadProfile parts={parts} />}
       <VirtualTable
         view={view}
         from={view.first}
         rows={rows.slice(view.first, view.first + view.count)}
         class="servers"
         label={l10n.t('Servers and their shares')}
-        columns={columns}
+        columns={columns.map((column, at) => ({
+          ...column,
+          cell: (row: ServerRow) =>
+            row.hasLeft ? at === 0 && <FormerName part={row} /> : column.cell(row),
+        }))}
         rowProps={(part) => ({
           key: part.server.address,
           class: `${part.server.change ?? ''} ${part === selected ? 'selected' : ''} ${part === pointed ? 'pointed' : ''}`,
@@ -171,6 +189,15 @@ function ServerName({ part }: { readonly part: ServerShare }) {
       {color && <span class="swatch" style={{ background: color }} />}
       {short}
     </Button>
+  );
+}
+
+function FormerName({ part: { name, color } }: { readonly part: ServerShare }) {
+  return (
+    <del>
+      {color && <span class="swatch" />}
+      {abbreviateName(name, [name], MAX_NAME_LENGTH)}
+    </del>
   );
 }
 

@@ -28,6 +28,10 @@ const SWATCH_COLORS = `Object.fromEntries([...document.querySelectorAll('table.s
 
 const SERVER_NAMES = `[...document.querySelectorAll('table.servers .name')].map(({ title }) => title).sort()`;
 
+const ROW_POSITIONS = `[...document.querySelectorAll('table.servers tbody tr')].map(
+  (row) => row.dataset.address + ' at ' + row.getBoundingClientRect().y,
+)`;
+
 /** Page script that names the marks under the end of the magnifier's arrow, by geometry alone. */
 const ARROW_TARGETS = `(() => {
   const arrow = document.querySelector('.magnifier .arrow:not(.old)');
@@ -102,6 +106,9 @@ export const rings = (scene: () => Scene) =>
     };
 
     it('opens from Dubbo providers, places keys like Dubbo, and tracks membership changes', async () => {
+      // An open menu would not gain the command once the children are recognized as servers.
+      const row = await workbench.rowByPath('Local', 'providers');
+      await row.getByLabel('Show Hash Ring').waitFor({ state: 'attached' });
       await showRing('providers');
       const members = [1, 2, 3, 4].map((i) => `10.0.0.${i}:20880`);
       await expect.poll(names).toEqual(members.slice(0, 3));
@@ -134,6 +141,25 @@ export const rings = (scene: () => Scene) =>
       await expect
         .poll(async () => (await events())[0])
         .toMatch(/10\.0\.0\.1:20880 left, \d.*% of the hash space moved/);
+    });
+
+    it('keeps the rows in place under the pointer while members come and go', async () => {
+      const { kazoo } = scene();
+      const rows = (): Promise<string[]> => page().locator('body').evaluate(ROW_POSITIONS);
+      const first = page().locator('table.servers tbody tr').first();
+      await first.hover();
+      const before = await rows();
+      const leaving = (await first.getAttribute('data-address')) ?? '';
+      await kazoo.delete(`${PROVIDERS}/${provider(leaving.replace(':20880', ''))}`);
+      // Enough for the load profile, which goes above the table.
+      for (let i = 1; i <= 9; i++) await kazoo.create(`${PROVIDERS}/${provider(`10.0.1.${i}`)}`);
+      await expect.poll(names).toHaveLength(11);
+      expect((await rows()).slice(0, before.length)).toEqual(before);
+      expect(await first.getByRole('button').count()).toBe(0);
+
+      await page().locator('h1').hover();
+      await page().locator(`tr[data-address="${leaving}"]`).waitFor({ state: 'detached' });
+      await page().locator('.profile').waitFor();
     });
 
     longIt('routes a document id to its Solr shard and leader, and follows a split', async () => {
