@@ -33,10 +33,9 @@ export function countVoters(cfg: ZooCfg): number | undefined {
   return members.filter(({ line }) => line?.role === 'participant').length;
 }
 
-/** Checks the server list in `zoo.cfg` or a dynamic config file. */
-export function lintServers(cfg: ZooCfg): LintFinding[] {
-  const members = parseMembers(cfg);
-  const bad = members
+/** Flags the server lines that ZooKeeper would reject. */
+export const lintServerLines = (cfg: ZooCfg): LintFinding[] =>
+  parseMembers(cfg)
     .filter(({ line }) => line === undefined)
     .map(({ entry: { key, keyRange, valueRange } }) =>
       error(
@@ -48,6 +47,11 @@ export function lintServers(cfg: ZooCfg): LintFinding[] {
         ),
       ),
     );
+
+/** Checks the server list in `zoo.cfg` or a dynamic config file. */
+export function lintServers(cfg: ZooCfg): LintFinding[] {
+  const members = parseMembers(cfg);
+  const bad = lintServerLines(cfg);
   // Skip the size check if an unreadable line might be a voter, or if groups and weights
   // (QuorumHierarchical) determine the quorum.
   const canCheckSize = bad.length === 0 && ![...cfg.values.keys()].some(isVoteKey);

@@ -25,9 +25,7 @@ import {
   similarKey,
 } from './keys';
 
-/**
- * Checks each entry on its own, then checks for duplicate keys. Each check stops at `MAX_FINDINGS`.
- */
+/** Checks each entry on its own, and stops at `MAX_FINDINGS`. */
 export function lintEntries(cfg: ZooCfg): LintFinding[] {
   const findings: LintFinding[] = [];
   for (const entry of cfg.entries) {
@@ -36,7 +34,7 @@ export function lintEntries(cfg: ZooCfg): LintFinding[] {
     const finding = lintValue(entry) ?? lintEntry(entry, cfg);
     if (finding !== undefined) findings.push(finding);
   }
-  return [...findings, ...lintDuplicates(cfg)];
+  return findings;
 }
 
 const SASL_REQUIRED = 'sessionRequireClientSASLAuth';
@@ -186,7 +184,7 @@ const BOOLEAN_WORDS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Flags every duplicate of a key except the last, which is the one that takes effect. */
-function lintDuplicates({ entries, values }: ZooCfg): LintFinding[] {
+export function lintDuplicates({ entries, values }: ZooCfg): LintFinding[] {
   return entries
     .filter((entry) => values.get(entry.key) !== entry)
     .slice(0, MAX_FINDINGS)

@@ -7,10 +7,11 @@ import { oneLine } from '../common/text';
 import { cfgNumber, parseZooCfg, type ZooCfg } from '../common/zooCfgParse';
 import { ensembleKeys, sizingKeys } from '../common/zooKeys';
 import { reconcileKeys } from '../merge/existingSettings';
-import { countVoters, lintQuorum, lintServers } from './ensemble';
-import { lintEntries } from './entries';
+import { countVoters, lintQuorum, lintServerLines, lintServers } from './ensemble';
+import { lintDuplicates, lintEntries } from './entries';
 import { type LintFinding, MAX_FINDINGS, setValue, warning } from './finding';
 import { lintDevice, lintServer } from './server';
+import { findLiteralEntries, hasPlaceholder } from './template';
 
 /** A plan in the same folder as the config file. */
 export interface NearbyPlan {
@@ -35,15 +36,27 @@ export function lintZooCfg(
   { plan, isOneDevice = false }: LintContext = {},
 ): LintFinding[] {
   const cfg = parseZooCfg(text);
-  const parts = [
-    ...(isDynamic || isServerList(cfg) ? [] : [lintEntries(cfg), lintServer(cfg), lintQuorum(cfg)]),
-    lintServers(cfg),
-    isOneDevice ? lintDevice(cfg) : [],
-    plan === undefined ? [] : lintAgainstPlan(cfg, plan.facts, plan.file),
-  ];
+  const hasSettings = !isDynamic && !isServerList(cfg);
+  const parts = cfg.entries.some(hasPlaceholder)
+    ? lintTemplate(text, hasSettings)
+    : [
+        ...(hasSettings
+          ? [lintEntries(cfg), lintDuplicates(cfg), lintServer(cfg), lintQuorum(cfg)]
+          : []),
+        lintServers(cfg),
+        isOneDevice ? lintDevice(cfg) : [],
+        plan === undefined ? [] : lintAgainstPlan(cfg, plan.facts, plan.file),
+      ];
   return parts
     .flatMap((part) => part.slice(0, MAX_FINDINGS))
     .map((finding) => ({ ...finding, message: oneLine(finding.message) }));
+}
+
+/** Rendering can add or drop any line, so each literal line is checked only on its own. */
+function lintTemplate(text: string, hasSettings: boolean): LintFinding[][] {
+  const entries = findLiteralEntries(text);
+  const cfg = { entries, values: new Map(entries.map((entry) => [entry.key, entry])) };
+  return [hasSettings ? lintEntries(cfg) : [], lintServerLines(cfg)];
 }
 
 /** Whether all keys are ones that a dynamic config file may have, and one of them is a server. */

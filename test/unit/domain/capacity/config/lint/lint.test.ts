@@ -250,3 +250,36 @@ describe('lintZooCfg', () => {
     expect(keys.filter(isUnknown)).toEqual([]);
   });
 });
+
+describe('a template', () => {
+  it.each([
+    ['Jinja values', 'tickTime={{ tick }}\nminSessionTimeout=90000\nreconfigEnabled={{ on }}'],
+    ['a Jinja loop', '{% for h in zk %}\nserver.{{ loop.index }}={{ h }}:2888:3888\n{% endfor %}'],
+    ['branches', '{% if a %}\nserver.1=a:1:2\n{% else %}\nserver.1=b:1:2\n{% endif %}'],
+    ['a Jinja comment', '{# Note:\ninitLimit is in ticks\n#}'],
+    ['Helm', 'standaloneEnabled=false\n{{- include "zk.servers" . }}'],
+    ['ERB', '<%\n  tickTime = @tick\n-%>\nclientPort=<%= @port %>'],
+    ['variables', 'clientPort=${PORT:-2181}\nserver.1=${HOST}:2888:3888'],
+    ['bare variables', 'clientPort=$PORT\n$SERVERS'],
+    ['commands', 'clientPort=$(cat port)'],
+    ['build tokens', 'clientPort=@client.port@'],
+  ])('with %s has findings only in its literal lines', (_, lines) => {
+    const text = `dataDir=/data\n${lines}\n`;
+    expect(codes(text)).toEqual([]);
+    expect(codes(text, true)).toEqual([]);
+    const line = text.split('\n').length - 1;
+    expect(lintZooCfg(`${text}syncLimit=five\nserver.7=a:2888\n`, false)).toMatchObject([
+      { code: 'notANumber', range: { line } },
+      { code: 'badServer' },
+    ]);
+  });
+
+  it.each([
+    '# {{ ansible_managed }}, see ${HOME}',
+    'snapCount=1000 # see $HOME',
+    'ssl.keyStore.password=$ecret{{<%',
+    'authProvider.1=com.example.Auth$Provider',
+  ])('is not assumed because of %s', (line) => {
+    expect(codes(GOOD.replace('initLimit=10', () => line))).toContain('missingLimit');
+  });
+});
