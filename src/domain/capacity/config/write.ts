@@ -1,4 +1,5 @@
 import * as l10n from '../../../base/l10n';
+import { commaList } from '../../common/joinText';
 import { inEnglish } from '../../common/language';
 import { isProblems, type Problem, problem, type Result } from '../../common/problem';
 import { formatServerLine, isWildcardAddress } from '../../common/serverLine';
@@ -7,6 +8,7 @@ import { hasRunningServers } from '../inputs/inputFields';
 import type { PlanFacts } from '../report/plan';
 import { memoryMiB, neededMiB } from './common/facts';
 import type { ConfigTarget, ExistingFiles, TargetOptions } from './common/file';
+import { PORT_KEYS } from './common/hostKeys';
 import { poolName } from './common/names';
 import { readServerList, type ServerList } from './common/serverList';
 import {
@@ -15,6 +17,7 @@ import {
   isStandalone,
   type PlannedServer,
   planServers,
+  PORTS,
 } from './common/servers';
 import { propertyText } from './common/text';
 import { hasTlsKeys, usesTls } from './common/tls';
@@ -64,6 +67,14 @@ export function configFiles(facts: PlanFacts, options: WriteOptions): Result<Gen
 /** Generates the first files for running servers, as if their `zoo.cfg` were already in the folder. */
 function generateForRunning(facts: PlanFacts, options: WriteOptions): Result<GeneratedFiles> {
   const { ensemble } = facts.input;
+  const hosts = listHosts(ensemble);
+  const hasSharedPort = PORT_KEYS.some((key) => key in ensemble.keptSettings);
+  const portless = hosts.flatMap(({ id, line }) =>
+    line && !hasSharedPort && (line.clientPort ?? line.secureClientPort) === undefined ? id : [],
+  );
+  // Without a port, a server starts but takes no clients. With TLS, a guess could open a plaintext one.
+  const clientPort = hosts.find(({ line }) => line?.clientPort)?.line?.clientPort ?? PORTS.client;
+  const guess = (id: number) => (portless.includes(id) && !ensemble.tls ? { clientPort } : {});
   const running = [
     INCOMPLETE_HEADER,
     // This doesn't enable the AdminServer, which a JVM flag may have turned off.
@@ -72,8 +83,8 @@ function generateForRunning(facts: PlanFacts, options: WriteOptions): Result<Gen
     ...limitKeys(facts).flatMap(({ key, value }) =>
       key === 'maxClientCnxns' ? `${key}=${value}\n` : [],
     ),
-    ...listHosts(ensemble).flatMap(({ id, line }) =>
-      line ? `server.${id}=${formatServerLine(line)}\n` : [],
+    ...hosts.flatMap(({ id, line }) =>
+      line ? `server.${id}=${formatServerLine({ ...line, ...guess(id) })}\n` : [],
     ),
     ...Object.entries(ensemble.keptSettings).map(
       ([key, value]) => `${key}=${propertyText(value)}\n`,
@@ -104,6 +115,17 @@ function generateForRunning(facts: PlanFacts, options: WriteOptions): Result<Gen
         l10n.t(
           '{0} has none of the servers’ own JVM flags. If they raise jute.maxbuffer, keep that, or they can’t load their data.',
           file,
+        ),
+    });
+  }
+  if (portless.length > 0) {
+    notes.push({
+      path,
+      text: (file) =>
+        l10n.t(
+          'The client port is unknown for {1}. Check that {0} has the right one, or clients can’t connect.',
+          file,
+          commaList(portless.map((id) => `server.${id}`)),
         ),
     });
   }

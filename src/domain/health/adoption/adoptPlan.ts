@@ -19,7 +19,9 @@ import { readField } from '../../common/fields/readField';
 import { formatLongTime, significant } from '../../common/numbers';
 import { isProblems } from '../../common/problem';
 import { isVoteKey } from '../../common/quorum';
-import { formatServerLine, readServerEntry } from '../../common/serverLine';
+import { formatServerLine, readServerEntry, type ServerEntry } from '../../common/serverLine';
+import { splitAddress } from '../../znodes/connection/address';
+import { isOwnHost } from '../../znodes/connection/identity';
 import { DEFAULT_MAX_BUFFER } from '../../znodes/maxBuffer';
 import type { PeakLoad } from '../limits/peakLoad';
 import { estimateFsyncMs } from '../monitoring/activity';
@@ -408,7 +410,10 @@ function findSettings(observations: ServerObservations, members: string): [strin
       const entry = readServerEntry(key, value);
       if (typeof entry !== 'object') return isVoteKey(key) ? [[key, value]] : [];
       // A port from the server's own zoo.cfg is not in the list, and all servers will share one file.
-      const clientPort = entry.line.clientPort ?? portOf('clientPort', entry.id);
+      const clientPort =
+        entry.line.clientPort ??
+        portOf('clientPort', entry.id) ??
+        findAnsweringPort(observations, entry);
       return [[key, formatServerLine({ ...entry.line, ...(clientPort && { clientPort }) })]];
     },
   );
@@ -425,11 +430,30 @@ function findSettings(observations: ServerObservations, members: string): [strin
   });
   const ports = [...(list.length > 0 ? [] : ['clientPort']), 'secureClientPort'].flatMap(
     (key): [string, string][] => {
-      const port = portOf(key);
+      const port =
+        portOf(key) ?? (key === 'clientPort' ? findAnsweringPort(observations) : undefined);
       return port === undefined ? [] : [[key, String(port)]];
     },
   );
   const isStandalone = observations.samples.at(-1)?.members.length === 1;
   // Without the server list, the files would describe a different ensemble.
   return list.length === 0 && !isStandalone ? [] : [...list, ...folders, ...ports];
+}
+
+/**
+ * Returns the plaintext port that a server answered on, since `conf` is off by default. A port on
+ * another host than its own may be a tunnel's or a proxy's.
+ * @param entry undefined for a standalone server
+ */
+function findAnsweringPort(
+  { samples, details, isForwardable }: ServerObservations,
+  entry?: ServerEntry,
+): number | undefined {
+  const member = samples.at(-1)?.members.find(({ id }) => !entry || id === entry.id);
+  const answers = member && sampleOf(member) && details.get(member.address);
+  if (!answers || answers.certificateExpiry !== undefined) return undefined;
+  const { host, port } = splitAddress(member.address);
+  const own = entry?.line.host;
+  if (own === undefined) return isForwardable ? undefined : port;
+  return `${host}.`.startsWith(`${own}.`) || (isOwnHost(host) && isOwnHost(own)) ? port : undefined;
 }

@@ -13,7 +13,7 @@ import type { ServerObservations } from '../../../../../src/domain/health/monito
 import { checkPlan } from '../../../../../src/domain/health/rules/planRules';
 import { alarmsOf } from '../../../../tools/recordedIncidents';
 import { MemoryTree } from '../../applications/memoryTree';
-import { findFile, generateFiles, mergedText } from '../../capacity/config/configSupport';
+import { findFile, generate, generateFiles, mergedText } from '../../capacity/config/configSupport';
 import { factsOf, inputOf } from '../../capacity/plan/planSupport';
 import { observeWrites } from '../monitoring/writes';
 import { detailsWith, INTERVAL_MS, observeThree } from '../rules/observations';
@@ -265,5 +265,52 @@ describe('a plan saved from a running ensemble', () => {
     const inputs = { nodes: 100, collections: 100_000, shards: 4, replicas: 3 };
     const applications = [{ name: 'Solr', use: { profile: 'solr', inputs } }] as const;
     expect(adopt(observe(), { applications }).input.uses).toEqual({});
+  });
+});
+
+describe('the first zoo.cfg for servers that refuse conf', () => {
+  const refusal = { source: 'conf', reason: '', remedy: undefined };
+
+  function write(addresses: readonly string[], { members = MEMBERS, hasTls = false } = {}) {
+    const samples = observe().samples.map((sample) => ({
+      ...sample,
+      configured: { voters: members ? 3 : 1, observers: 0 },
+      members: sample.members
+        .slice(-addresses.length)
+        .map((member, at) => ({ ...member, id: [4, 5, 9][at], address: addresses[at] ?? '' })),
+    }));
+    const one = detailsWith(
+      {},
+      { conf: { kind: 'refused', refusal }, certificateExpiry: hasTls ? 'unknown' : undefined },
+    );
+    const details = new Map(addresses.map((address) => [address, one]));
+    const { input } = adopt({ ...observe(), samples, details }, { members });
+    const { files, notes } = generate(factsOf(input), { targets: new Set(['zoo']) });
+    return [
+      findFile(files, 'zoo.cfg')
+        .text.match(/(?<=;|^clientPort=)\d+$/gm)
+        ?.join(),
+      notes.some(({ text }) => text('zoo.cfg').includes('client port')),
+    ];
+  }
+
+  it('has the ports that they answered on', () => {
+    expect(write(['db4:2184', 'db5.example.com:2185', 'db9:2189'])).toEqual([
+      '2184,2185,2189',
+      false,
+    ]);
+    expect(write(['db4:2184'], { members: '' })).toEqual(['2184', false]);
+  });
+
+  it('says that it guesses for a missing server, or behind a tunnel', () => {
+    expect(write(['db4:2182', 'db5:2182'])).toEqual(['2182,2182,2182', true]);
+    expect(write(['localhost:1', 'localhost:2', 'localhost:3'])).toEqual(['2181,2181,2181', true]);
+  });
+
+  it('opens no plaintext port if they use TLS', () => {
+    expect(write(['db4:2281', 'db5:2281', 'db9:2281'], { hasTls: true })).toEqual([
+      undefined,
+      true,
+    ]);
   });
 });
