@@ -106,7 +106,7 @@ export const rings = (scene: () => Scene) =>
     };
 
     it('opens from Dubbo providers, places keys like Dubbo, and tracks membership changes', async () => {
-      // An open menu would not gain the command once the children are recognized as servers.
+      // The row can appear before its children do, and a znode without children has no ring.
       const row = await workbench.rowByPath('Local', 'providers');
       await row.getByLabel('Show Hash Ring').waitFor({ state: 'attached' });
       await showRing('providers');
