@@ -454,7 +454,7 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
 
     it('asks at once if a command arrives together with the answer to the last dialog', async () => {
       const { page, modal } = workbench;
-      const deliver = () => page.evaluate<void>('window.deliverTogether?.()');
+      const deliver = () => page.evaluate<undefined>('window.deliverTogether?.()');
       onTestFinished(deliver);
       await scene().kazoo.create('/_keys/twice/cfg', 'timeout=30', { makepath: true });
       await menu('twice', 'Delete…');
