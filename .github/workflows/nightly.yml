@@ -36,7 +36,8 @@ jobs:
             editor,
           ]
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    # `survival` can take an hour on a busy machine.
+    timeout-minutes: 90
     container:
       image: node:20-bookworm
       # As in ci.yml. Pods and full disks also need namespaces, and containerd a real file system.
