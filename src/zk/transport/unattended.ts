@@ -12,6 +12,7 @@ import { access, constants, rm, writeFile } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as l10n from '../../base/l10n';
+import { displayName } from '../../domain/znodes/displayName';
 
 /**
  * Rejects unknown host keys, skips keys that need a passphrase, and kills ssh at any other prompt.
@@ -22,18 +23,25 @@ const SCRIPT = `#!/bin/sh
 case $1 in
   *"(yes/no"*) echo no ;;
   "Enter passphrase for "*) echo ;;
-  *) printf '%s\\n' "$ZKW_ASKPASS_REFUSAL" >&2; kill -9 "$PPID" ;;
+  *) printf 'zkw refused: %s\\n' "$1" >&2; kill -9 "$PPID" ;;
 esac
 `;
 
-/** What a command prints when its ssh is ended. Errors quote as few as 200 characters of it. */
-export const describeSshRefusal = (): string =>
-  l10n.t(
-    'ssh asks for a password or a code. Add your key to the agent, or put “{0}” at the top of ~/.ssh/config and log in to the host that asks: “{1}”.',
+/**
+ * Says what to do if a failed command's output shows that its ssh was ended at a prompt. The prompt
+ * names the host that asked. The rest of the output, such as a login banner, is left out.
+ */
+export function explainSshRefusal(output: string): string | undefined {
+  const [, prompt] = /zkw refused: (.{0,100})/.exec(output) ?? [];
+  if (prompt === undefined) return undefined;
+  return l10n.t(
+    'ssh asks “{0}”. Add your key to the agent, or put “{1}” at the top of ~/.ssh/config and log in to that host, with -J if it needs one: “{2}”.',
+    displayName(prompt.trim()),
     'ControlPath ~/.ssh/%C',
     // Unlike `-M`, this replaces a socket that a crash has left behind.
     'ssh -fN -oControlMaster=auto HOST',
   );
+}
 
 export interface UnattendedEnvironment {
   readonly env: NodeJS.ProcessEnv;
@@ -63,7 +71,6 @@ export async function prepareUnattended(): Promise<UnattendedEnvironment> {
       // it would break commands that supply one, such as sshpass.
       SSH_ASKPASS_REQUIRE: undefined,
       ...(!process.env['DISPLAY'] && { DISPLAY: 'none' }),
-      ZKW_ASKPASS_REFUSAL: describeSshRefusal(),
     };
     return { env, release };
   }

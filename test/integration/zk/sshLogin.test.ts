@@ -127,7 +127,7 @@ describe.runIf(hasPasswords)('with a password', () => {
       const error: unknown = await act().catch((reason: unknown) => reason);
       await expect.poll(() => countInLog(GAVE_UP)).toBe(1);
       expect(countInLog('Failed')).toBe(0);
-      expect(String(error)).toMatch(/ssh asks for a password or a code.*“ssh .* HOST”/);
+      expect(String(error)).toMatch(/failed: ssh asks “\S+@\S+ password:”.*“ssh .* HOST”/);
     });
   });
 

@@ -14,7 +14,7 @@ import {
 } from '../../../domain/operations/balance/closeCommand';
 import { displayName } from '../../../domain/znodes/displayName';
 import { findProgram } from '../../../zk/transport/findProgram';
-import { prepareUnattended } from '../../../zk/transport/unattended';
+import { explainSshRefusal, prepareUnattended } from '../../../zk/transport/unattended';
 import { temporaryPath } from '../../files/privateFile';
 
 const PLACEHOLDER = /\{(host|id|action|servers)\}/g;
@@ -117,8 +117,9 @@ export async function runServerCommand(
     const { size } = await file.stat();
     const buffer = Buffer.alloc(Math.min(size, MAX_RETURNED_BYTES));
     await file.read(buffer, 0, buffer.length, size - buffer.length);
-    if (code === 0) return buffer.toString();
-    const reason = buffer.toString().replace(/\s+/g, ' ').trim().slice(-300);
+    const output = buffer.toString();
+    if (code === 0) return output;
+    const reason = explainSshRefusal(output) ?? output.replace(/\s+/g, ' ').slice(-300).trim();
     throw new Error(reason || (killedBy ?? l10n.t('exit code {0}', code ?? '')));
   } catch (error) {
     const reason = overflow.signal.aborted

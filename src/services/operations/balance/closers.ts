@@ -20,7 +20,7 @@ import { excerpt } from '../../../zk/admin/serverText';
 import { formatHost, type HostPort } from '../../../zk/api/connectString';
 import { resolve } from '../../../zk/transport/dial';
 import { findProgram } from '../../../zk/transport/findProgram';
-import { describeSshRefusal, prepareUnattended } from '../../../zk/transport/unattended';
+import { explainSshRefusal, prepareUnattended } from '../../../zk/transport/unattended';
 import { exchangeOptions } from '../../health/monitor/readServer';
 import type { ClientReader } from './clientReader';
 import type { Closer } from './rebalance';
@@ -187,11 +187,9 @@ async function run(command: Command): Promise<void> {
     const options = { env, timeout: COMMAND_MS, killSignal: 'SIGKILL', windowsHide: true } as const;
     const child = execFile(program, args, options, (error, _, stderr) => {
       if (!error) return done();
-      // An SSH host's banner comes first, and can fill the excerpt.
-      const start = Math.max(0, stderr.indexOf(describeSshRefusal()));
       const reason = error.killed
         ? l10n.t('it did not finish within {0} s', COMMAND_MS / 1000)
-        : excerpt(stderr.slice(start)) || excerpt(error.message);
+        : (explainSshRefusal(stderr) ?? (excerpt(stderr) || excerpt(error.message)));
       fail(new UserError(l10n.t('Stopped because “{0}” failed: {1}', command.join(' '), reason)));
     });
     child.stdin?.end();
