@@ -215,7 +215,7 @@ describe('saving znodes', () => {
   it('saves a merge from its diff editor, unless the server has changed again', async () => {
     const merge = async (theirs: string): Promise<void> => {
       await zookeeper.kazoo.set('/merged', theirs);
-      await answerDialogs(['Merge'], () => document.save());
+      await answerDialogs(['Compare'], () => document.save());
       await until('their value is shown', () =>
         vscode.window.visibleTextEditors.some((editor) => editor.document.getText() === theirs),
       );

@@ -223,7 +223,7 @@ describe('znode values', () => {
     const [question = ''] = await answerDialogs([undefined], () => document.save());
     assert.match(question, /no longer valid JSON.\nLine 3/);
     await zookeeper.kazoo.set('/both', '{"a":1,"b":2}');
-    await answerDialogs(['Merge'], () => document.save());
+    await answerDialogs(['Compare'], () => document.save());
     const theirs = '{\n  "a": 1,\n  "b": 2\n}\n';
     await until('their value is shown formatted', () =>
       vscode.window.visibleTextEditors.some((editor) => editor.document.getText() === theirs),

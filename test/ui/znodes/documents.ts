@@ -229,8 +229,8 @@ export const documents = (scene: () => Scene) =>
       await page.locator('.tab.dirty').waitFor();
       await kazoo.set('/app/other', '{"a":1,"b":2}');
       await page.keyboard.press('Control+S');
-      await (await Dialog.find(page)).press('Merge');
-      await expect.poll(activeTab).toBe('Merge other (server → yours)');
+      await (await Dialog.find(page)).press('Compare');
+      await expect.poll(activeTab).toBe('other (server ↔ yours)');
       await page.locator('.editor.modified .view-line', { hasText: /"b":\s1/ }).click();
       await expect.poll(() => page.locator('.notification-toast:visible').count()).toBe(0);
       await page.keyboard.press('End');

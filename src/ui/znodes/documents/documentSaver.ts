@@ -320,7 +320,7 @@ export async function openMerge(
       view.with({ fragment: `merge-${czxid}-${version}` }),
       znodeUri(znode.connectionId, znode.path),
     ],
-    l10n.t('Merge {0} (server → yours)', shortName(baseName(znode.path))),
+    l10n.t('{0} (server ↔ yours)', shortName(baseName(znode.path))),
   );
   // The only way to keep a document unsaved is to fail its save, which VS Code always reports.
   if (mayTakeFocus()) await vscode.commands.executeCommand('notifications.hideToasts');

@@ -154,10 +154,12 @@ function askAboutConflict(
     message: reason,
     detail: [
       l10n.t('Connection: {0}. Nothing has been written yet.', nameOf(session.id)),
-      l10n.t('Merge shows the server’s lines in red. Copy the ones to keep, then save.'),
+      l10n.t(
+        'Compare shows the server’s lines in red. Copy the ones to keep: saving drops the rest.',
+      ),
     ].join('\n\n'),
     actions: [
-      { label: l10n.t('Merge'), value: 'merge' },
+      { label: l10n.t('Compare'), value: 'merge' },
       { label: l10n.t('Overwrite'), value: 'overwrite' },
       { label: l10n.t('Revert'), value: 'revert' },
     ],

@@ -75,7 +75,7 @@ describe('a save', () => {
 
   it('treats a lost race as a conflict', async () => {
     await race.ours.create('/a=old');
-    const { save } = await open('/a', [{ press: 'Merge' }, { press: 'Overwrite' }]);
+    const { save } = await open('/a', [{ press: 'Compare' }, { press: 'Overwrite' }]);
     race.before('setData', () => race.write('/a'));
     expect([await save('mine'), await valueOf('/a')]).toEqual(['merge', 'theirs']);
     expect(await save('mine')).toBe('written');
@@ -85,7 +85,7 @@ describe('a save', () => {
 
   it('names the version that was opened in every conflict', async () => {
     await race.ours.create('/a=old');
-    const { ui, save } = await open('/a', [{ press: 'Overwrite' }, { press: 'Merge' }]);
+    const { ui, save } = await open('/a', [{ press: 'Overwrite' }, { press: 'Compare' }]);
     await race.write('/a');
     race.before('setData', () => race.write('/a'));
     await save('mine');
