@@ -12,7 +12,13 @@ import { Button } from '../shared/components';
 import { useRing, useShownKey, useWhatIf } from './context';
 import { PresetOptions } from './controls';
 import { LabeledControl, NumberInput, OptionControls, Select } from './inputs';
-import { createChips, withoutPlacementChanges, withItem, withWeight } from './whatIfChanges';
+import {
+  createChips,
+  withoutPlacementChanges,
+  withItem,
+  withSharedPort,
+  withWeight,
+} from './whatIfChanges';
 
 /** Lists the what-if's changes, each with a button that takes it back. */
 export function WhatIfChanges() {
@@ -153,10 +159,11 @@ export function AddServer() {
   const { snapshot, whatIf, update } = useWhatIf();
   useEffect(() => document.getElementById('what-if-add')?.focus(), []);
   const add = (input: HTMLInputElement): void => {
-    const text = input.value.trim();
+    const addresses = snapshot.servers.map(({ address }) => address);
+    const text = withSharedPort(input.value.trim(), addresses);
     const parsed = parseServerText(text);
     const [server] = isProblems(parsed) ? [] : parsed;
-    if (!server || snapshot.servers.some(({ address }) => address === server.address)) {
+    if (!server || addresses.includes(server.address)) {
       input.setCustomValidity(l10n.t('Enter the host:port of another server.'));
       input.reportValidity();
       return;

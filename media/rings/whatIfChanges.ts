@@ -76,10 +76,10 @@ export function createChips(whatIf: WhatIf, snapshot: RingSnapshot): Chip[] {
   const list = (
     name: 'removed' | 'added' | 'drained',
     addresses: readonly string[],
-    describe: (server: string) => string,
+    describe: (server: string, address: string) => string,
   ): Chip[] =>
     addresses.map((address) =>
-      chip(describe(nameOf(address)), {
+      chip(describe(nameOf(address), address), {
         ...whatIf,
         [name]: addresses.filter((other) => other !== address),
       }),
@@ -87,7 +87,11 @@ export function createChips(whatIf: WhatIf, snapshot: RingSnapshot): Chip[] {
   const title = presets.find(({ id }) => id === preset)?.title ?? preset ?? '';
   const changed = Object.entries(options ?? {}).map(([name, value]) => `${name} ${String(value)}`);
   return [
-    ...list('removed', removed, (server) => l10n.t('without {0}', server)),
+    ...list('removed', removed, (server, address) =>
+      servers.some((known) => known.address === address)
+        ? l10n.t('without {0}', server)
+        : l10n.t('without {0} (already gone)', server),
+    ),
     ...list('added', added, (server) => l10n.t('with {0}', server)),
     ...list('drained', drained, (server) => l10n.t('{0} drained', server)),
     ...Object.entries(weights).map(([address, weight]) => {
@@ -148,4 +152,10 @@ export function toggleServer(snapshot: RingSnapshot, { address, change }: RingSe
   return change && hasWhatIfChange(address, snapshot)
     ? revertServer(whatIf, address, snapshot)
     : withItem(whatIf, 'removed', address);
+}
+
+/** The table leaves out a port that all servers share, so a typed host may leave it out too. */
+export function withSharedPort(text: string, addresses: readonly string[]): string {
+  const [port = '', ...others] = new Set(addresses.map((address) => /:\d+$/.exec(address)?.[0]));
+  return others.length === 0 && /^[\w.-]+$/.test(text) ? text + port : text;
 }

@@ -81,7 +81,7 @@ export class RingQuestions {
     if (!session) return undefined;
     const path = await ui.input({
       title,
-      prompt: l10n.t('The path of the znode, such as /services/cache'),
+      prompt: l10n.t('The path of the znode, such as /services/inventory'),
       validate: (text) => validateZnodePath(text),
     });
     return { connection: session.id, path };

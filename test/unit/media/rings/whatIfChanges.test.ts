@@ -1,6 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { formatLoadLines, parseLoadLines } from '../../../../media/rings/observedLoad';
-import { createChips, hasWhatIfChange, revertServer } from '../../../../media/rings/whatIfChanges';
+import {
+  createChips,
+  hasWhatIfChange,
+  revertServer,
+  withSharedPort,
+} from '../../../../media/rings/whatIfChanges';
 import type { RingSnapshot } from '../../../../src/protocol/ring';
 
 const snapshot = {
@@ -37,9 +42,18 @@ describe('what-if changes', () => {
     expect([preset, options]).toBeDefined();
   });
 
-  it("escapes deceptive characters in an unknown server's name", () => {
+  it('says that a removed server has left, and escapes deceptive characters in its name', () => {
     const [chip] = createChips({ removed: ['a\u202eb'], added: [] }, snapshot);
-    expect(chip?.text).toBe('without a\\u{202e}b');
+    expect(chip?.text).toBe('without a\\u{202e}b (already gone)');
+  });
+
+  it.each([
+    ['c', ['a:80', 'b:80'], 'c:80'],
+    ['c:81', ['a:80', 'b:80'], 'c:81'],
+    ['c', ['a:80', 'b:81'], 'c'],
+    ['c', ['a', 'b'], 'c'],
+  ])('reads the new server %s beside %j as %s', (text, addresses, expected) => {
+    expect(withSharedPort(text, addresses)).toBe(expected);
   });
 
   it('reports only the servers that the what-if changes', () => {
