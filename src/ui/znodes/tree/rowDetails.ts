@@ -1,4 +1,5 @@
 import type { Limiter } from '../../../base/async';
+import * as l10n from '../../../base/l10n';
 import type { Description } from '../../../domain/applications/application';
 import { UUID } from '../../../domain/applications/curator/members';
 import { detectMembership, hasRing, isRingPath } from '../../../domain/rings/discovery/detect';
@@ -233,10 +234,13 @@ export class RowDetails {
     }
     this.hasInstances = true;
     const address = displayName(member.address, MAX_PART_LENGTH);
+    const state = member.state === 'down' ? [l10n.t('down')] : [];
     // Operators know Kafka brokers by their ids, and instances by the names that they gave them.
-    if (format === 'kafka' || (!kind && !UUID.test(name)))
-      return address === name ? undefined : { summary: address };
-    return { label: address, summary: displayName(name, MAX_PART_LENGTH) };
+    if (format === 'kafka' || (!kind && !UUID.test(name))) {
+      const summary = (address === name ? state : [...state, address]).join(' · ');
+      return summary === '' ? undefined : { summary };
+    }
+    return { label: address, summary: [...state, displayName(name, MAX_PART_LENGTH)].join(' · ') };
   }
 }
 

@@ -97,6 +97,14 @@ it('reads addresses but no other values on production, and nothing if turned off
   expect((await setup('/registry/orders', values, 'none')).requests).toEqual([]);
 });
 
+it('says first that an instance is out of service', async () => {
+  const payload = { metadata: { instance_status: 'OUT_OF_SERVICE' } };
+  const value = JSON.stringify({ ...INSTANCE, payload });
+  const { details } = await setup('/services/orders', { [UUID]: value, named: value });
+  expect(details.get(UUID)).toEqual({ label: '10.0.2.10:80', summary: `down · ${UUID}` });
+  expect(details.get('named')).toEqual({ summary: 'down · 10.0.2.10:80' });
+});
+
 it('shows the address of a persistent instance, but not that in a setting', async () => {
   const values = {
     'persistent-1': JSON.stringify({ ...INSTANCE, serviceType: 'STATIC' }),
