@@ -34,20 +34,33 @@ export async function decodeStored(
 
 /**
  * Encodes UTF-8 text in the same way as the value that it replaces.
- * @throws UserError if that value is damaged, or its encoding can't represent the text
+ * @throws UserError if that value is damaged or binary, or its encoding can't represent the text
  */
 export async function encodeLikeStored(
   path: ZPath,
   stored: Uint8Array,
   text: Uint8Array,
 ): Promise<Uint8Array> {
-  const { coding, problem } = decodeValue(path, stored, await readSavedDecoders(), zlibCodecs);
+  const { coding, form, problem } = decodeValue(
+    path,
+    stored,
+    await readSavedDecoders(),
+    zlibCodecs,
+  );
   if (problem) {
     throw new UserError(
       l10n.t(
         '{0} cannot be decoded: {1}. Without --encode, your bytes are stored unchanged.',
         path,
         describeDecodeProblem(problem),
+      ),
+    );
+  }
+  if (form === 'binary') {
+    throw new UserError(
+      l10n.t(
+        '{0} is binary or in an unknown encoding. Pipe in the encoded bytes without --encode, or add a decoder rule.',
+        path,
       ),
     );
   }

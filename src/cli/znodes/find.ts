@@ -85,7 +85,8 @@ export const command = defineCommand({
           ? undefined
           : await findOldSubtrees(readTree(client, top, reading), cutoff);
       const [old, undated] = [new Set(ages?.old), new Set(ages?.undated)];
-      let [found, unsearched, leftOut] = [0, 0, 0];
+      let [found, leftOut] = [0, 0];
+      const unsearched: ZPath[] = [];
       const select = (path: ZPath): boolean => {
         if (undated.has(path)) leftOut++;
         if (ages && !old.has(path)) return false;
@@ -105,14 +106,14 @@ export const command = defineCommand({
             ? { rules: await readSavedDecoders() }
             : { rules: [], in: 'names' }),
           max: Infinity,
-          onUnsearched: () => unsearched++,
+          onUnsearched: (skipped) => unsearched.push(skipped),
         });
       for await (const match of matches ?? []) {
         if (!select(match.znode.path)) continue;
         for (const { path, line, text } of listMatchedLines(match))
           await printMatch(path, line, text);
       }
-      if (unsearched > 0) printError(describeUnsearched(unsearched));
+      if (unsearched.length > 0) printError(describeUnsearched(unsearched));
       if (leftOut > 0) {
         printError(
           l10n.t(

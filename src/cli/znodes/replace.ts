@@ -54,7 +54,7 @@ export const command = defineCommand({
     return withEnsemble(connection, values, async (client, ensemble) => {
       const rateLimiter = createRateLimiter(ensemble);
       const results: ZnodeMatches[] = [];
-      let unsearched = 0;
+      const unsearched: string[] = [];
       await startReading(client, top);
       for await (const found of findZnodes(client, top, query, {
         rules: await readSavedDecoders(),
@@ -62,7 +62,7 @@ export const command = defineCommand({
         max: Infinity,
         rateLimiter,
         onProgress: (znodes) => progress.add(znodes),
-        onUnsearched: () => unsearched++,
+        onUnsearched: (skipped) => unsearched.push(skipped),
         onClosed: new UnreadableReporter().listen(ensemble),
       })) {
         const why = whyNotReplaceable(found);
@@ -76,7 +76,7 @@ export const command = defineCommand({
         );
         reported.failure = { code: 'incomplete' };
       }
-      if (unsearched > 0) printError(describeUnsearched(unsearched));
+      if (unsearched.length > 0) printError(describeUnsearched(unsearched));
       const { differences, malformed } = await draftReplacement(top, results, {
         text: replacement,
         isRegex,

@@ -1,5 +1,6 @@
 import * as l10n from '../../base/l10n';
 import { escapeUnit } from '../common/escape';
+import { commaList } from '../common/joinText';
 import { formatCount } from '../common/numbers';
 import { parseSequence } from './names';
 import type { ZPath } from './path';
@@ -100,9 +101,9 @@ function isHighSurrogate(unit: number): boolean {
 /** The UUID prefix that Curator (`_c_<uuid>-lock-…`) and kazoo (`<uuid>__lock__…`) add to names. */
 const LEADING_UUID = /^(?:_c_)?[0-9a-f]{8}(?:-?[0-9a-f]{4}){3}-?[0-9a-f]{12}(?:-|__)?/i;
 
-/** Summarizes a list of paths as `/a` or `/a and 3 more`. */
-export function summarizePaths(paths: readonly ZPath[]): string {
-  const [first = '', ...more] = paths;
-  const name = displayName(first);
-  return more.length === 0 ? name : l10n.t('{0} and {1} more', name, formatCount(more.length));
+/** Summarizes a list of paths as `/a` or `/a and 3 more`, naming up to `named` of them. */
+export function summarizePaths(paths: readonly string[], named = 1): string {
+  const names = commaList(paths.slice(0, named).map((path) => displayName(path)));
+  const more = paths.length - named;
+  return more > 0 ? l10n.t('{0} and {1} more', names, formatCount(more)) : names;
 }

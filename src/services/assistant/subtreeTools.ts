@@ -26,12 +26,12 @@ export async function searchZnodes(request: ReadRequest): Promise<object> {
   if (text === '') throw new UserError(l10n.t('Enter the text to search for.'));
   const maySearchValues = includesLevel(level, 'values');
   const walk = startWalk(request);
-  let unsearched = 0;
+  const unsearched: string[] = [];
   const options = {
     ...walk.options,
     rules,
     max: MAX_TOOL_ROWS + 1,
-    onUnsearched: () => unsearched++,
+    onUnsearched: (skipped: ZPath) => unsearched.push(maskForModel(request, skipped)),
     ...(!maySearchValues && { in: 'names' as const }),
   };
   const matches: MatchedLine[] = [];
@@ -63,7 +63,7 @@ export async function searchZnodes(request: ReadRequest): Promise<object> {
       : walk.describeTimeout('zkw find'),
     warnings: [
       ...walk.describeDenied(),
-      ...(unsearched > 0 ? [describeUnsearched(unsearched)] : []),
+      ...(unsearched.length > 0 ? [describeUnsearched(unsearched)] : []),
     ],
     matches: maskRows(request, matches),
   };

@@ -331,6 +331,13 @@ it('zkw set needs no --force for text that the value’s readers can decode', as
   expect(await run('set', '/narrow', 'tea')).toMatchObject({ code: 0 });
 });
 
+it('zkw set --encode says that it can’t encode like a binary value', async () => {
+  await kazoo.create('/counter', Buffer.from([0, 0, 0, 7]));
+  expect(await run('set', '/counter', '8', '--encode')).toEqual(
+    failure(1, /binary or in an unknown/),
+  );
+});
+
 describe('zkw acl', () => {
   const LOCAL = [{ scheme: 'ip', id: '127.0.0.1', perms: 'cdrwa' }];
 

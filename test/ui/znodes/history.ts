@@ -159,6 +159,9 @@ export const history = (scene: () => Scene) =>
       await row('10.0.1.11:80 left').click();
       await expectDiff('cart-1', '');
       await workbench.closeEditors();
+      await kazoo.create('/a-feed/services/huge', 'x'.repeat(200_000));
+      await row('huge created').click();
+      await workbench.notifications.find('The value was not seen');
       await kazoo.delete('/a-feed', { recursive: true });
     });
 

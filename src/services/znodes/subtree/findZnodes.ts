@@ -2,9 +2,8 @@ import { createContext, Script, type Context } from 'node:vm';
 import { codeOf } from '../../../base/assert';
 import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
-import { formatCount } from '../../../domain/common/numbers';
 import { decodeUtf8, encodeUtf8 } from '../../../domain/common/textCoding';
-import { decodeName } from '../../../domain/znodes/displayName';
+import { decodeName, summarizePaths } from '../../../domain/znodes/displayName';
 import { baseName, type ZPath } from '../../../domain/znodes/path';
 import { decodeText } from '../../../domain/znodes/text';
 import { decodeValue, type DecodedValue } from '../../../domain/znodes/values/decode';
@@ -44,12 +43,12 @@ export interface FindOptions extends Pick<
   /** Maximum number of matches per znode. */
   readonly max: number;
   /** Called for each value that can't be searched, because it is binary or unreadable. */
-  readonly onUnsearched?: () => void;
+  readonly onUnsearched?: (path: ZPath) => void;
 }
 
-/** Says how many values `onUnsearched` reported. */
-export const describeUnsearched = (count: number): string =>
-  l10n.t('Binary or unreadable values not searched: {0}.', formatCount(count));
+/** Names the first few znodes that `onUnsearched` reported, and counts the rest. */
+export const describeUnsearched = (paths: readonly string[]): string =>
+  l10n.t('Binary or unreadable values not searched: {0}.', summarizePaths(paths, 3));
 
 /**
  * Searches a subtree in tree order. Rejects with a `SyntaxError` if the query is an invalid regular
@@ -76,7 +75,8 @@ export async function* findZnodes(
     const inName = where === 'values' ? [] : findInName(baseName(path));
     const value = data?.length ? orLatin1(decodeValue(path, data, rules, zlibCodecs)) : undefined;
     const text = value?.form === 'text' ? decodeUtf8(value.bytes) : undefined;
-    if (where !== 'names' && text === undefined && znode.stat?.dataLength !== 0) onUnsearched?.();
+    if (where !== 'names' && text === undefined && znode.stat?.dataLength !== 0)
+      onUnsearched?.(path);
     // A regular expression describes the stored text, and its groups are written back as they are.
     const exact = query.isRegex
       ? findInText(text ?? '', pattern, max)

@@ -223,6 +223,10 @@ export class History extends DisposableOwner {
     };
     const before = event.type === 'created' ? undefined : toSide(event.before);
     const after = event.type === 'deleted' ? undefined : toSide(event.after);
+    if (!before?.data && !after?.data) {
+      const message = l10n.t('The value was not seen. Choose a data folder to find it.');
+      return this.context.ui.notify({ severity: 'info', message });
+    }
     await this.diffs.openDiff(id, { ...event, before, after, isAcl: false });
   }
 

@@ -261,7 +261,7 @@ class Search {
   private state: 'running' | 'complete' | 'full' | 'stopped' = 'running';
   private total: number | undefined;
   private searched = 0;
-  private unsearched = 0;
+  private readonly unsearched: ZPath[] = [];
   private readonly found = { matches: 0, znodes: 0, bytes: 0 };
   /** The znodes that we have no permission to search. */
   readonly unreadable: ZPath[] = [];
@@ -300,7 +300,7 @@ class Search {
       rules: decodeRules(),
       max: MAX_MATCHES,
       onProgress: countSearched,
-      onUnsearched: () => this.unsearched++,
+      onUnsearched: (skipped: ZPath) => this.unsearched.push(skipped),
       onClosed: (closed: ZPath) => void this.unreadable.push(closed),
     };
     try {
@@ -336,7 +336,8 @@ class Search {
         : l10n.t('{0} of {1} znodes searched', formatCount(searched), formatCount(total));
     }
     const results = this.describeResults();
-    const text = unsearched > 0 ? sentences(results, describeUnsearched(unsearched)) : results;
+    const text =
+      unsearched.length > 0 ? sentences(results, describeUnsearched(unsearched)) : results;
     if (state === 'stopped') return l10n.t('Stopped. {0}', text);
     if (state === 'complete') return text;
     return l10n.t('{0} There are more. Narrow your search to see them.', text);

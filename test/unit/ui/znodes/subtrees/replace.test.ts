@@ -6,6 +6,7 @@ import { silentLogger } from '../../../../../src/base/logger';
 import { ROOT, type ZPath } from '../../../../../src/domain/znodes/path';
 import { whyNotReplaceable } from '../../../../../src/services/znodes/changes/plans/replaceValues';
 import {
+  describeUnsearched,
   findZnodes,
   type ZnodeMatches,
 } from '../../../../../src/services/znodes/subtree/findZnodes';
@@ -66,21 +67,24 @@ describe('find and replace', () => {
     await replaceAll(request, servicesFor(ui));
   }
 
-  it('searches Latin-1 text without replacing it, and counts binary values', async () => {
+  it('searches Latin-1 text without replacing it, and names binary values', async () => {
     await client.create('/latin' as ZPath, Buffer.from('# Größe\nurl=db-old\n', 'latin1'));
     await client.create('/binary' as ZPath, Buffer.from('\0\xffdb-old', 'latin1'));
-    let unsearched = 0;
+    const unsearched: ZPath[] = [];
     const options = {
       rateLimiter: new RateLimiter(),
       rules: [],
       max: 1,
-      onUnsearched: () => unsearched++,
+      onUnsearched: (path: ZPath) => unsearched.push(path),
     };
     const results = [];
     for await (const found of findZnodes(client, ROOT, { text: 'db-old' }, options)) {
       results.push([found.znode.path, whyNotReplaceable(found)]);
     }
-    expect([results, unsearched]).toEqual([[['/latin', 'unknown encoding, not replaced']], 1]);
+    expect(results).toEqual([['/latin', 'unknown encoding, not replaced']]);
+    expect(describeUnsearched(unsearched)).toBe(
+      'Binary or unreadable values not searched: /binary.',
+    );
   });
 
   it('says which escaped matches it leaves alone', async () => {
