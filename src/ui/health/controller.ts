@@ -12,7 +12,7 @@ import { groupGaps } from '../../domain/findings/reportText';
 import type { Band } from '../../domain/health/charts/bands';
 import { type ChartId, CHARTS, defineChart } from '../../domain/health/charts/charts';
 import { formatRowsAsCsv } from '../../domain/health/charts/csv';
-import { markersBetween, type ChartMarker } from '../../domain/health/charts/markers';
+import { hasContact, markersBetween, type ChartMarker } from '../../domain/health/charts/markers';
 import { type ChartRow, packRows, Rows } from '../../domain/health/charts/rows';
 import type { Reading } from '../../domain/health/monitoring/ensembleWindow';
 import type { ServerObservations } from '../../domain/health/monitoring/observations';
@@ -74,6 +74,7 @@ export class HealthController implements Disposable {
   private source: HealthSource | undefined;
   private following = new DisposableStore();
   private latest: Reading | undefined;
+  private lastContact: Reading | undefined;
   private plan: AttachedPlan | undefined;
   private logs: PageLogs | undefined;
   private isVisible = true;
@@ -189,10 +190,11 @@ export class HealthController implements Disposable {
   private record(reading: Reading): ChartRow | undefined {
     const row = this.rows.add(reading);
     if (row === undefined) return undefined;
-    this.markers = [...this.markers, ...markersBetween(this.latest, reading)]
+    this.markers = [...this.markers, ...markersBetween(this.latest, reading, this.lastContact)]
       .filter(({ at }) => at >= row.at - HOUR_MS)
       .slice(-MAX_MARKERS);
     this.latest = reading;
+    if (hasContact(reading)) this.lastContact = reading;
     if (!this.logs?.describes(reading.sample)) this.logs = undefined;
     return row;
   }

@@ -7,7 +7,7 @@ import {
   roleOf,
   isSilent,
 } from '../monitoring/ensembleSample';
-import type { Reading } from '../monitoring/ensembleWindow';
+import { ensembleWindow, type Reading } from '../monitoring/ensembleWindow';
 import { nameServers } from '../monitoring/serverNames';
 
 /** An event between two samples, drawn as a vertical line in all charts. */
@@ -16,29 +16,49 @@ export interface ChartMarker {
   readonly text: string;
 }
 
-/** Detects the events between two readings. Servers are named by their ID, as in the findings. */
-export function markersBetween(before: Reading | undefined, after: Reading): ChartMarker[] {
-  const { at, configured } = after.sample;
+/** Whether any server responded. If none did, our own network or tunnel may be down. */
+export const hasContact = ({ sample }: Reading): boolean => !sample.members.every(isSilent);
+
+/**
+ * Detects the events between two readings. Servers are named by their ID, as in the findings.
+ * @param lastContact stands in for a `before` without contact, which says nothing about the servers
+ */
+export function markersBetween(
+  before: Reading | undefined,
+  after: Reading,
+  lastContact?: Reading,
+): ChartMarker[] {
+  if (!before) return [];
+  const { sample } = after;
+  const mark = (...texts: string[]): ChartMarker[] =>
+    texts.map((text) => ({ at: sample.at, text }));
+  if (!hasContact(after))
+    return hasContact(before) ? mark(l10n.t('no server can be reached from here')) : [];
+  if (hasContact(before)) return mark(...describeChanges(before, after));
+  const reached = nameServers(sample.members.filter((member) => !isSilent(member)));
+  const changes = lastContact
+    ? describeChanges(lastContact, { sample, window: ensembleWindow(lastContact.sample, sample) })
+    : [];
+  return mark(l10n.t('{0} can be reached again', reached), ...changes);
+}
+
+function describeChanges(before: Reading, after: Reading): string[] {
   // A sample taken without the dynamic configuration, as before connecting, may lack some members.
-  if (!before || !before.sample.configured !== !configured) return [];
+  if (!before.sample.configured !== !after.sample.configured) return [];
   return [
     ...describeQuorum(before, after),
     ...describeLeader(before, after),
     ...describeServers(before, after),
-  ].map((text) => ({ at, text }));
+  ];
 }
 
 const nameIn = ({ sample }: Reading, address: string): string =>
   nameServers([memberAt(sample, address) ?? { address, id: undefined }]);
 
-/**
- * Detects a lost or regained quorum. Skips standalone servers, which have no quorum, and samples in
- * which no server responds, since our own network may be down.
- */
+/** Detects a lost or regained quorum. Skips standalone servers, which have no quorum. */
 function describeQuorum(before: Reading, after: Reading): string[] {
   const [was, is] = [modelEnsemble(before.sample), modelEnsemble(after.sample)];
   if (was.hasQuorum === is.hasQuorum || Math.min(was.voters, is.voters) < 2) return [];
-  if ([before, after].some(({ sample }) => sample.members.every(isSilent))) return [];
   return [
     is.hasQuorum ? l10n.t('quorum restored') : l10n.t('quorum lost: writes are not possible'),
   ];

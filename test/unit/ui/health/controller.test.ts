@@ -109,6 +109,21 @@ describe('HealthController', () => {
     expect(ensemble.holders).toBe(1);
   });
 
+  test.each([
+    [{}, ['servers 1, 2, 3 can be reached again']],
+    [
+      { leader: 1 },
+      ['servers 1, 2, 3 can be reached again', 'server 2 replaced server 1 as leader'],
+    ],
+    [{ lost: [2] }, ['servers 1, 2 can be reached again', 'server 3 is not responding']],
+  ])('lists only what changed while no server could be reached: %j', (change, expected) => {
+    const { ensemble, last } = opened();
+    const cut = { lost: [0, 1, 2] };
+    for (const event of [{}, cut, cut, change]) ensemble.step(event);
+    const texts = last().status.markers.map(({ text }) => text);
+    expect(texts).toEqual(['no server can be reached from here', ...expected]);
+  });
+
   test('keeps the write latency for a minute without writes', () => {
     const { ensemble, last } = opened();
     ensemble.step();

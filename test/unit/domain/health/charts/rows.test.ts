@@ -155,9 +155,8 @@ describe('markersBetween', () => {
 
   test('does not report a lost quorum if no server responds', () => {
     expect(happened({ lost: [0, 1, 2] }, {})).toEqual([
-      ...[1, 2, 3].map(lost),
-      'server 1 is the leader',
-      ...[1, 2, 3].map(back),
+      'no server can be reached from here',
+      'servers 1, 2, 3 can be reached again',
     ]);
   });
 
@@ -168,7 +167,7 @@ describe('markersBetween', () => {
     });
     const gone = { sample: ensembleAt(2, unreachable('s1')), window: undefined };
     expect(markersBetween(alone(1), gone).map(({ text }) => text)).toEqual([
-      expect.stringContaining('not responding'),
+      'no server can be reached from here',
     ]);
   });
 
