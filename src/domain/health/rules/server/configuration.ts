@@ -1,7 +1,6 @@
 import * as l10n from '../../../../base/l10n';
 import { groupBy } from '../../../common/groupBy';
 import { clauses, commaList, sentences } from '../../../common/joinText';
-import { formatTime } from '../../../common/time';
 import type { RuleFinding, RuleOutcome, RuleResult } from '../../../findings/rule';
 import { ALL_PERMISSIONS, isAnyone } from '../../../znodes/acl';
 import { displayName } from '../../../znodes/displayName';
@@ -10,7 +9,7 @@ import type { EnsembleSample, Member } from '../../monitoring/ensembleSample';
 import { type ServerObservations, knownValue } from '../../monitoring/observations';
 import { memberAddresses, nameServers } from '../../monitoring/serverNames';
 import { detailObstacle, findGaps } from './gaps';
-import { answeringMembers, recentSamples } from './history';
+import { answeringMembers, formatEventTime, lastResponseBefore, recentSamples } from './history';
 
 /** IDs, roles, paths, sizes, addresses and ports, in ZooKeeper's and Keeper's `conf`. */
 const PER_SERVER =
@@ -163,7 +162,11 @@ export function membersChanged(observations: ServerObservations): RuleResult {
     ...(added.length > 0 ? [l10n.t('added {0}', nameServers(added))] : []),
     ...(removed.length > 0 ? [l10n.t('removed {0}', nameServers(removed))] : []),
   ];
-  const time = formatTime(after.at, complete.at(-1)?.at);
+  const time = formatEventTime(
+    lastResponseBefore(complete, after.at),
+    after.at,
+    complete.at(-1)?.at,
+  );
   return {
     severity: 'info',
     title: l10n.t('Reconfigured at {0}: {1}', time, clauses(parts)),

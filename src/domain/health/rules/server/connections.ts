@@ -4,7 +4,6 @@ import { sumOf } from '../../../common/arithmetic';
 import { groupBy } from '../../../common/groupBy';
 import { sentences } from '../../../common/joinText';
 import { formatCount } from '../../../common/numbers';
-import { formatTime } from '../../../common/time';
 import type { RuleFinding, RuleOutcome, RuleStep } from '../../../findings/rule';
 import { displayName } from '../../../znodes/displayName';
 import { clientHost } from '../../monitoring/clientSurvey';
@@ -14,7 +13,13 @@ import { type ServerObservations, knownValue } from '../../monitoring/observatio
 import type { ServerSample } from '../../monitoring/sample';
 import { memberAddresses, nameServers } from '../../monitoring/serverNames';
 import { counterObstacle, detailObstacle, findGaps, numericSetting } from './gaps';
-import { answeringMembers, currentMembers, recentSamples, stepsOf } from './history';
+import {
+  answeringMembers,
+  currentMembers,
+  formatEventTime,
+  recentSamples,
+  stepsOf,
+} from './history';
 import { readLogStep } from './quorum';
 
 /** Rejections older than this are history. Rejected clients retry about once a second. */
@@ -117,10 +122,12 @@ function describeRejections(
   const rejecting = currentMembers(observations).flatMap((member) => {
     const steps = stepsOf(samples, member.address, rejectedOf).filter((step) => step.increase > 0);
     const count = sumOf(steps, ({ increase }) => increase);
-    return count > 0 ? [{ member, count, at: steps.at(-1)?.to.at ?? now }] : [];
+    const last = steps.at(-1);
+    return last ? [{ member, count, since: last.from.at, at: last.to.at }] : [];
   });
   if (rejecting.length === 0) return undefined;
   const members = rejecting.map(({ member }) => member);
+  const since = Math.max(...rejecting.map((entry) => entry.since));
   const at = Math.max(...rejecting.map((entry) => entry.at));
   const count = formatCount(sumOf(rejecting, (entry) => entry.count));
   const [host] = describeHost(busiest);
@@ -128,7 +135,11 @@ function describeRejections(
     severity: now - at <= ONGOING_MS ? 'error' : 'info',
     title: l10n.t('Connections rejected by {0}', nameServers(members)),
     shortTitle: l10n.t('Connections rejected'),
-    evidence: l10n.t('Rejected attempts: {0}, most recently at {1}.', count, formatTime(at, now)),
+    evidence: l10n.t(
+      'Rejected attempts: {0}, most recently at {1}.',
+      count,
+      formatEventTime(since, at, now),
+    ),
     cause:
       host ??
       l10n.t('Possible causes: maxClientCnxns, maxCnxns or the connection throttle was reached.'),

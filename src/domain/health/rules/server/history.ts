@@ -1,4 +1,5 @@
 import { groupBy } from '../../../common/groupBy';
+import { formatTime } from '../../../common/time';
 import { EVENT_MS } from '../../../findings/thresholds';
 import { type EnsembleActivity, measureActivity } from '../../monitoring/activity';
 import {
@@ -6,6 +7,7 @@ import {
   type MemberSample,
   memberAt,
   findLeader,
+  isSilent,
   sampleOf,
 } from '../../monitoring/ensembleSample';
 import type { ServerObservations } from '../../monitoring/observations';
@@ -28,6 +30,17 @@ export function recentSamples(
   );
   return samples.slice(lastExcluded + 1);
 }
+
+/** Three default sampling intervals: close enough to find an event in a log. */
+const EXACT_MS = 15_000;
+
+/** Formats the time of an event between `since` and `at`. Across a gap in the samples, it is a range. */
+export const formatEventTime = (since: number, at: number, now: number | undefined): string =>
+  at - since > EXACT_MS ? `${formatTime(since, now)}–${formatTime(at, now)}` : formatTime(at, now);
+
+/** Returns when any server last responded before `at`, or `at` if none did. */
+export const lastResponseBefore = (samples: readonly EnsembleSample[], at: number): number =>
+  samples.findLast((sample) => sample.at < at && !sample.members.every(isSilent))?.at ?? at;
 
 /** Returns the members as of the latest sample. */
 export const currentMembers = ({ samples }: ServerObservations): readonly MemberSample[] =>

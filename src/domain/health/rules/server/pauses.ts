@@ -2,7 +2,6 @@ import * as l10n from '../../../../base/l10n';
 import { sentences } from '../../../common/joinText';
 import { capitalize } from '../../../common/language';
 import { formatLongTime } from '../../../common/numbers';
-import { formatTime } from '../../../common/time';
 import type { RuleFinding, RuleOutcome, RuleStep } from '../../../findings/rule';
 import { PAUSE_MS } from '../../../findings/thresholds';
 import { modelEnsemble } from '../../monitoring/ensembleModel';
@@ -21,7 +20,7 @@ import type { ServerSample } from '../../monitoring/sample';
 import { nameServers } from '../../monitoring/serverNames';
 import { breakBetween } from '../../monitoring/serverWindow';
 import { counterObstacle, findGaps } from './gaps';
-import { currentMembers, recentSamples, spanOf, stepsOf } from './history';
+import { currentMembers, formatEventTime, recentSamples, spanOf, stepsOf } from './history';
 import { readLogStep, recoverySteps } from './quorum';
 
 /** A period in which a server did nothing. */
@@ -30,6 +29,8 @@ export interface Pause {
   readonly wasLeader: boolean;
   /** When the pause was seen to have ended; the latest sample if it is ongoing. */
   readonly at: number;
+  /** The earliest that it can have ended. */
+  readonly earliestEnd: number;
   readonly ms: number;
   /** `measured` by the server's pause monitor, or inferred from its silence as a lower bound. */
   readonly kind: 'measured' | 'silent' | 'ongoing';
@@ -47,11 +48,20 @@ const pauseSum = ({ totals: { pauses } }: ServerSample): number | undefined =>
 /** Finds a server's pauses, oldest first. */
 export function findPauses(samples: readonly EnsembleSample[], member: MemberSample): Pause[] {
   const steps = stepsOf(samples, member.address, pauseSum);
-  const measured = steps.flatMap(({ before, after, to, increase }): Pause[] => {
+  const measured = steps.flatMap(({ before, after, from, to, increase }): Pause[] => {
     // The sum also collects many small delays, but no single pause exceeds the maximum.
     const ms = Math.min(increase, after.lifetime.maxPauseMs ?? Infinity);
     return ms > PAUSE_MS
-      ? [{ member, wasLeader: leads(before), at: to.at, ms, kind: 'measured' }]
+      ? [
+          {
+            member,
+            wasLeader: leads(before),
+            at: to.at,
+            earliestEnd: from.at + ms,
+            ms,
+            kind: 'measured',
+          },
+        ]
       : [];
   });
   // Where the monitor was running, it knows better: the network may have caused the silence.
@@ -79,8 +89,9 @@ function findSilences(samples: readonly EnsembleSample[], member: MemberSample):
   let run: EnsembleSample[] = [];
   const endRun = (at: number, kind: Pause['kind']): void => {
     const ms = spanOf(run) + SAMPLE_TIMEOUT_MS;
+    const earliestEnd = run.at(-1)?.at ?? at;
     if (before && run.length > 0 && !mayBeShared(member, before, samples.at(-1)))
-      pauses.push({ member, wasLeader: leads(before), at, ms, kind });
+      pauses.push({ member, wasLeader: leads(before), at, earliestEnd, ms, kind });
   };
   for (const [index, sample] of samples.entries()) {
     const seen = memberAt(sample, member.address);
@@ -154,7 +165,7 @@ function describeRecent(
   const latest = samples.at(-1);
   const isReplaced = latest?.members.some((other) => roleOf(other) === 'leader');
   const isStalled = kind === 'ongoing' && wasLeader && isReplaced !== true;
-  const time = formatTime(at, latest?.at);
+  const time = formatEventTime(pause.earliestEnd, at, latest?.at);
   return {
     severity: isStalled ? 'error' : 'warning',
     title: describePause(pause),

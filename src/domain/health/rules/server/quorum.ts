@@ -1,7 +1,6 @@
 import * as l10n from '../../../../base/l10n';
 import { sentences } from '../../../common/joinText';
 import { capitalize } from '../../../common/language';
-import { formatTime } from '../../../common/time';
 import type { RemedyStep } from '../../../findings/finding';
 import type { RuleOutcome, RuleResult, RuleStep } from '../../../findings/rule';
 import { CLAIM_MS, ELECTION_MS, FLAPPING_LOSSES } from '../../../findings/thresholds';
@@ -24,7 +23,14 @@ import {
 import type { ServerObservations } from '../../monitoring/observations';
 import { memberAddresses, listAddresses, nameServers } from '../../monitoring/serverNames';
 import { findGaps } from './gaps';
-import { lastElection, recentSamples, spanOf, trailingSamples } from './history';
+import {
+  formatEventTime,
+  lastElection,
+  lastResponseBefore,
+  recentSamples,
+  spanOf,
+  trailingSamples,
+} from './history';
 
 /** A server that hangs up is full, or between two roles. One that exchanges certificates runs too. */
 export const isRunning = (member: MemberSample): boolean =>
@@ -223,7 +229,8 @@ export function leaderElected(observations: ServerObservations): RuleResult {
   const election = lastElection(samples);
   const leader = election && memberAt(sample, election.leader);
   if (!leader || roleOf(leader) !== 'leader') return [];
-  const [name, time] = [nameServers([leader]), formatTime(election.at, sample.at)];
+  const since = lastResponseBefore(samples, election.at);
+  const [name, time] = [nameServers([leader]), formatEventTime(since, election.at, sample.at)];
   return {
     severity: 'info',
     title: capitalize(l10n.t('{0} was elected leader at {1}', name, time)),

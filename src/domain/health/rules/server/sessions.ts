@@ -3,7 +3,6 @@ import { sumOf } from '../../../common/arithmetic';
 import { groupBy } from '../../../common/groupBy';
 import { commaList, sentences } from '../../../common/joinText';
 import { formatCount } from '../../../common/numbers';
-import { formatTime } from '../../../common/time';
 import type { RuleFinding, RuleOutcome } from '../../../findings/rule';
 import { MASS_EXPIRY } from '../../../findings/thresholds';
 import { displayName } from '../../../znodes/displayName';
@@ -15,7 +14,13 @@ import type { ClientSession, ServerObservations } from '../../monitoring/observa
 import type { ServerSample } from '../../monitoring/sample';
 import { nameServers } from '../../monitoring/serverNames';
 import { counterObstacle, findGaps, numericSetting } from './gaps';
-import { currentMembers, recentSamples, type CounterStep, stepsOf } from './history';
+import {
+  currentMembers,
+  formatEventTime,
+  recentSamples,
+  type CounterStep,
+  stepsOf,
+} from './history';
 import {
   durationText,
   describePause,
@@ -123,8 +128,8 @@ function findCulprit({ since, until }: Burst, observations: ServerObservations):
 }
 
 function describeBurst(burst: Burst, observations: ServerObservations): RuleFinding {
-  const { at, expired, sessions } = burst;
-  const time = formatTime(at, observations.samples.at(-1)?.at);
+  const { since, at, expired, sessions } = burst;
+  const time = formatEventTime(since, at, observations.samples.at(-1)?.at);
   const count = formatCount(expired);
   const isLarge = expired >= MASS_EXPIRY.sessions && expired >= MASS_EXPIRY.share * sessions;
   const pause = findCulprit(burst, observations);

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { formatTime } from '../../../../../src/domain/common/time';
 import { mergeReports, verdictOf } from '../../../../../src/domain/findings/report';
 import { trackDiskGrowth } from '../../../../../src/domain/health/monitoring/details';
 import type {
@@ -395,6 +396,28 @@ describe('large replies', () => {
     expect(alarmsOf(checkServers({ ...replying(reply, read), scannedReplyBytes: reply }))).toEqual(
       [],
     );
+  });
+});
+
+describe('the time of an event', () => {
+  const paused = { sum_jvm_pause_time_ms: 4_009, max_jvm_pause_time_ms: 4_000 };
+
+  it.each([
+    ['expired', { values: { stale_sessions_expired: 1 } }, 0],
+    ['most recently', { values: { connection_rejected: 1 } }, 0],
+    ['elected leader', { sample: { zxid: 2n << 32n } }, 0],
+    ['pause ended', { values: paused }, 4_000],
+  ])('is a range only across a gap in the samples: %s', (words, change, earliest) => {
+    const describeAfter = (last: number): string => {
+      const observations = observeThree(last + 1, (index, id) =>
+        index === last ? change : index > 0 ? unreachable(`s${id}`) : undefined,
+      );
+      const { findings } = checkServers(observations);
+      return findings.map(({ title, evidence }) => `${title}. ${evidence}`).join();
+    };
+    const time = (ms: number): string => formatTime(ms, ms);
+    expect(describeAfter(3)).toContain(`${words} at ${time(6_000)}`);
+    expect(describeAfter(30)).toContain(`${words} at ${time(earliest)}–${time(60_000)}`);
   });
 });
 
