@@ -11,6 +11,7 @@ import {
 } from '../../domain/health/monitoring/ensembleModel';
 import {
   type EnsembleSample,
+  type MemberSample,
   seemsDown,
   roleOf,
   sampleOf,
@@ -57,14 +58,10 @@ export function buildTiles(
       id: 'quorum',
       title: l10n.t('Quorum'),
       ...describeQuorum(sample, worstOf('quorum')),
-      marks: sample.members
-        .filter(
-          (member) => member.kind === 'answered' || !isUnlisted(member, modelEnsemble(sample)),
-        )
-        .map((member): Tone => {
-          if (serving.includes(member)) return 'healthy';
-          return seemsDown(member, sample) ? 'error' : 'unknown';
-        }),
+      marks: shownMembers(sample).map((member): Tone => {
+        if (serving.includes(member)) return 'healthy';
+        return seemsDown(member, sample) ? 'error' : 'unknown';
+      }),
     },
     {
       id: 'latency',
@@ -86,6 +83,12 @@ export function buildTiles(
     ),
   ];
 }
+
+/** Leaves out replaced hosts that are still in the connect string. */
+const shownMembers = (sample: EnsembleSample): MemberSample[] =>
+  sample.members.filter(
+    (member) => member.kind === 'answered' || !isUnlisted(member, modelEnsemble(sample)),
+  );
 
 function describeQuorum(
   sample: EnsembleSample,
@@ -188,7 +191,12 @@ function clientTile(
       detail: problem?.shortTitle ?? describeSilence(sample),
     };
   const [min, max] = [Math.min(...counts), Math.max(...counts)];
-  const exact = counts.map(formatCount).join(' / ');
+  // Every server keeps its place: two numbers alone would read as a fraction.
+  const serving = servingMembers(sample);
+  const places = shownMembers(sample).map((member) => counts[serving.indexOf(member)]);
+  const exact = places
+    .map((count) => (count === undefined ? NO_VALUE : formatCount(count)))
+    .join(' / ');
   const reads = readings.at(-1)?.window?.reads;
   const load = reads === undefined ? '' : l10n.t('{0} reads/s', short(reads, 2));
   const isJudged = counts.length > 1 && sum(counts) >= UNBALANCED.minPerServer * counts.length;
@@ -201,8 +209,8 @@ function clientTile(
     value: exact.length <= 15 ? exact : [...new Set([min, max])].map(formatCount).join('–'),
     exact,
     detail: problem?.shortTitle ?? balance,
-    ...(counts.length > 1
-      ? { bars: counts.map((count) => count / (max || 1)) }
+    ...(places.length > 1
+      ? { bars: places.map((count = 0) => count / (max || 1)) }
       : { trend: history.map((past) => sum(past)) }),
   };
 }

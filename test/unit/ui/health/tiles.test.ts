@@ -11,7 +11,7 @@ import {
   unreachable,
 } from '../../domain/health/monitoring/samples';
 import { check } from '../../domain/health/rules/claims/ensembles';
-import { clientsOn, observeClients } from '../../domain/operations/balance/surveys';
+import { clientsOn, observeClients, sampleFor } from '../../domain/operations/balance/surveys';
 import { silent } from '../../domain/operations/rollout/servers';
 
 const [leader, follower] = [answered('s1', 'leader'), answered('s2', 'follower')];
@@ -74,4 +74,11 @@ it.each([
   const readings = observations.samples.map((sample) => ({ sample, window: undefined }));
   const tile = buildTiles(readings, checkServers(observations).findings)[2];
   expect(`${tile?.value}: ${tile?.detail}`).toBe(expected);
+});
+
+it('keeps the place of a server that is down in the client tile', () => {
+  const { members } = sampleFor(3, clientsOn(0, 25, 100));
+  const sample = ensembleOf(unreachable('s1'), ...members.slice(1));
+  const [, , tile] = buildTiles([{ sample, window: undefined }], []);
+  expect(tile).toMatchObject({ value: '– / 25 / 100', bars: [0, 0.25, 1] });
 });
