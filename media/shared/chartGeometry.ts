@@ -1,4 +1,5 @@
 import { bisectCenter, scaleTime, ticks, timeFormat } from 'd3';
+import * as l10n from '../../src/base/l10n';
 import { byteUnit, short, type Unit, valueText } from '../../src/domain/common/numbers';
 import { formatTime } from '../../src/domain/common/time';
 import type { ChartMarker } from '../../src/domain/health/charts/markers';
@@ -34,6 +35,8 @@ export interface ChartLine extends ChartPoints, LineStyle {
   readonly name: string;
   /** Replaces the name in the legend. */
   readonly badge?: string;
+  /** Keeps the line out of the legend, except where it has a value. */
+  readonly isRemoved?: boolean | undefined;
   /** Marks each point, to show where it was measured. */
   readonly hasDots?: boolean;
   /** A shaded range around each point. */
@@ -86,6 +89,20 @@ export const estimateWidth = (text: string): number => 7.5 * text.length;
 export function formatAxisValue(value: number, unit: ChartAxis['unit'], digits?: number): string {
   if (unit === 'time') return formatTime(value, Date.now());
   return unit === '×' ? `${short(value, digits)}×` : valueText(value, unit, digits);
+}
+
+/** Lists a legend's lines, each with the text before its value at `x`, if values are shown. */
+export function listLegend(
+  lines: readonly ChartLine[],
+  x: number | undefined,
+): { line: ChartLine; label: string }[] {
+  return lines
+    .filter(({ isRemoved, xs, ys }) => !isRemoved || Number.isFinite(ys[findPointAt(xs, x ?? NaN)]))
+    .map((line) => {
+      const name = line.badge ?? line.name;
+      // Without a colon, a name that ends in a digit runs into its value.
+      return { line, label: x === undefined ? name : l10n.t('{0}: {1}', name, '') };
+    });
 }
 
 /** Returns about `count` ticks at round values, all in the display unit that suits the largest. */

@@ -12,6 +12,7 @@ import {
   estimateWidth,
   findPointAt,
   formatAxisValue,
+  listLegend,
   thinTicks,
   tracePath,
 } from './chartGeometry';
@@ -94,10 +95,10 @@ export function LineChart({ data, crosshair }: LineChartProps) {
       </div>
       <p class="note x-title">{data.x.title}</p>
       <p class="values">
-        {lines.map((line) => (
+        {listLegend(lines, shownAt).map(({ line, label }) => (
           <span>
             {lines.length > 1 && <LineKey {...line} />}
-            {lines.length > 1 && <span class="note">{line.badge ?? line.name} </span>}
+            {lines.length > 1 && <span class="note">{label}</span>}
             {shownAt !== undefined && readValue(line, shownAt, data.y)}
           </span>
         ))}

@@ -19,8 +19,9 @@ export interface Series {
   readonly key: string;
   /** The name for display: truncated, with deceptive characters escaped. */
   readonly label: string;
-  /** The short name beside its values, such as a server's ID. */
-  readonly badge: string;
+  /** The short name beside its values, such as `Server 1`. Without one, the label is shown. */
+  readonly badge: string | undefined;
+  readonly isRemoved?: boolean;
   /** A server's role or state. */
   readonly state?: string;
   readonly isLeader?: boolean;

@@ -95,13 +95,19 @@ function createLines(
   // In high-contrast themes, color alone must not distinguish lines.
   const isDashed = document.body.classList.contains('vscode-high-contrast');
   colors.assign(series.map(({ key }) => key));
-  const lines = series.flatMap(({ key, label, badge, isLeader }, server) => {
+  const lines = series.flatMap(({ key, label, badge = label, isLeader, isRemoved }, server) => {
     const style = {
       color: colors.get(key, palette),
       dash: isDashed ? server + 1 : 0,
       isOwn: isLeader,
     };
-    const line = { ...style, server, name: label, badge: isLeader ? `${badge}★` : badge };
+    const line = {
+      ...style,
+      server,
+      isRemoved,
+      name: label,
+      badge: isLeader ? `${badge}★` : badge,
+    };
     return hidden.includes(key) ? [] : [line];
   });
   return series.length < 2 ? lines : [{ server: -1, name: l10n.t('all') }, ...lines];

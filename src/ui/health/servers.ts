@@ -32,7 +32,8 @@ export function describeServers(
     return {
       key: address,
       label: displayName(address, MAX_LABEL),
-      badge: String(hasIds ? (member?.id ?? '–') : index + 1),
+      badge: member && (hasIds ? nameMember(member) : `#${index + 1}`),
+      isRemoved: !member,
       state: role === undefined ? l10n.t('removed') : describeRole(role),
       isLeader: role === 'leader',
       isFailing: member !== undefined && member.kind !== 'answered' && role !== 'notAsked',

@@ -160,8 +160,8 @@ export const healthPage = (scene: () => HealthScene) =>
           },
           { interval: 200 },
         )
-        .toMatch(/^all [\d.]*[1-9][\d.]*\/s/);
-      await expect.poll(() => values('znodes')).toMatch(/^1★? \d+/);
+        .toMatch(/^all: [\d.]*[1-9][\d.]*\/s/);
+      await expect.poll(() => values('znodes')).toMatch(/^Server 1★?: \d+/);
       expect(await page().locator('[data-chart="elections"]').isVisible()).toBe(false);
     });
 

@@ -4,6 +4,7 @@ import {
   type ChartAxis,
   computeTicks,
   findPointAt,
+  listLegend,
   thinTicks,
   tracePath,
 } from '../../../media/shared/chartGeometry';
@@ -96,6 +97,17 @@ describe('live charts', () => {
     expect(top(100_000)).toBeCloseTo(1.1 * 118);
     expect(chart(new Rows(), 'connections', 0).y.domain).toEqual([0, 1]);
   });
+});
+
+test('a legend separates names from values, and lists a removed line only where it has one', () => {
+  const lines = [
+    { name: 'old:2181', isRemoved: true, xs: [1, 2], ys: [5, NaN] },
+    { name: 'new:2181', badge: 'Server 1', xs: [1, 2], ys: [NaN, 156] },
+  ];
+  const labels = (at?: number) => listLegend(lines, at).map(({ label }) => label);
+  expect(labels(1)).toEqual(['old:2181: ', 'Server 1: ']);
+  expect(labels(2)).toEqual(['Server 1: ']);
+  expect(labels()).toEqual(['Server 1']);
 });
 
 test('downsampling keeps the points that a logarithmic axis spreads out', () => {

@@ -289,8 +289,8 @@ test('numbers servers by their IDs, and shows a removed server as removed, not a
     { ...unreachable('b'), id: 4 },
   );
   expect(describeServers(['a', 'b', 'c'], sample)).toMatchObject([
-    { badge: '7', state: 'leader', isFailing: false },
-    { badge: '4', state: 'unreachable', isFailing: true },
-    { badge: '–', state: 'removed', isFailing: false },
+    { badge: 'Server 7', state: 'leader', isFailing: false },
+    { badge: 'Server 4', state: 'unreachable', isFailing: true },
+    { badge: undefined, state: 'removed', isRemoved: true, isFailing: false },
   ]);
 });
