@@ -100,8 +100,10 @@ export function describeProtected({ protectedCounts, willBeEven }: RebalancePlan
   if (protectedCounts.size === 0) return [];
   return [
     willBeEven
-      ? l10n.t('These protected sessions stay connected:')
-      : l10n.t('These protected sessions stay connected, which prevents an even result:'),
+      ? l10n.t('On the busier servers, these protected sessions stay connected:')
+      : l10n.t(
+          'On the busier servers, these protected sessions stay connected, which prevents an even result:',
+        ),
     ...[...protectedCounts].map(
       ([protection, count]) =>
         `  ${l10n.t('{0}: {1}', describeProtection(protection), formatCount(count))}`,

@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { sum, sumOf } from '../../../../../src/domain/common/arithmetic';
 import type { EnsembleSample } from '../../../../../src/domain/health/monitoring/ensembleSample';
-import { describeEnding } from '../../../../../src/domain/operations/balance/rebalanceText';
+import {
+  describeEnding,
+  describeProtected,
+} from '../../../../../src/domain/operations/balance/rebalanceText';
 import {
   rebalance,
   type RebalanceOptions,
@@ -48,6 +51,13 @@ describe('rebalance', () => {
     ensemble.owned = owning(100, '/services');
     await run(ensemble);
     expect([...ensemble.disturbed].filter((id) => id < 100n)).toEqual([]);
+  });
+
+  it('says that it counts protected sessions only on the busier servers', async () => {
+    const ensemble = new SimulatedEnsemble([60, 10, 10]);
+    ensemble.owned = undefined;
+    const { plan } = await run(ensemble);
+    expect(describeProtected(plan).join()).toMatch(/^On the busier servers, .*: 60$/);
   });
 
   it('leaves protected sessions alone unless they are included', async () => {
