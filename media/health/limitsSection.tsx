@@ -2,7 +2,7 @@ import { useMemo, useState } from 'preact/hooks';
 import * as l10n from '../../src/base/l10n';
 import { valueText } from '../../src/domain/common/numbers';
 import { formatDate } from '../../src/domain/common/time';
-import { joinBasis, limitColumns } from '../../src/domain/health/limits/limitText';
+import { describeUnknownLimit, limitColumns } from '../../src/domain/health/limits/limitText';
 import type { LimitChart, LimitRow, LimitsRequest, LimitsState } from '../../src/protocol/limits';
 import type { ChartLine, LineChartData } from '../shared/chartGeometry';
 import { Bar, Button, Disclosure, Table } from '../shared/components';
@@ -96,8 +96,7 @@ export function UnknownLimit({ name, title, used, note, chart }: LimitRow) {
   const { scan } = useHealth().status;
   return (
     <li data-limit={name}>
-      {l10n.t('{0}: {1}', title, used.basis === '' ? '' : `${joinBasis(used)} `)}
-      <span class="note">{note}</span>{' '}
+      {describeUnknownLimit(title, used)} <span class="note">{note}</span>{' '}
       {name === 'throughput' && (
         <ActionButton look="link" message={{ type: 'loadTest' }}>
           {l10n.t('Load Test…')}

@@ -99,6 +99,14 @@ export function describeLimit(entry: Limit, digits?: number): LimitText {
 export const joinBasis = ({ text, basis }: AmountText): string =>
   basis === '' ? text : l10n.t('{0} ({1})', text, basis);
 
+/** Says what is known of an unknown limit. A bare number after its title would read as the limit. */
+export const describeUnknownLimit = (title: string, used: AmountText): string =>
+  l10n.t(
+    '{0}: {1}',
+    title,
+    used.basis === '' ? '' : l10n.t('limit unknown. Using {0}.', joinBasis(used)),
+  );
+
 export const formatShare = (share: number): string =>
   share > 0 && share < 0.01 ? '<1%' : wholePercent(share);
 

@@ -76,8 +76,8 @@ export interface ServerObservations {
   readonly ownSession?: bigint | undefined;
   /** The latest departures, oldest first. */
   readonly departures?: readonly Departure[] | undefined;
-  /** The ACL of the ensemble's root. Undefined with a chroot, or if it could not be read. */
-  readonly rootAcl?: readonly AclEntry[] | undefined;
+  /** The ACL of the ensemble's root, unless a chroot hides it. Undefined if it could not be read. */
+  readonly rootAcl?: readonly AclEntry[] | 'chroot' | undefined;
   /** When our own scans added to the load, on the samples' clock. `to` is Infinity during one. */
   readonly scans?: readonly { readonly from: number; readonly to: number }[] | undefined;
   /** The servers' `jute.maxbuffer` in bytes, as the connection states it. */

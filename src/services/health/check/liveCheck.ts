@@ -11,7 +11,6 @@ import type {
   ServerObservations,
 } from '../../../domain/health/monitoring/observations';
 import { checkServers } from '../../../domain/health/rules/serverRules';
-import type { AclEntry } from '../../../domain/znodes/acl';
 import { ROOT } from '../../../domain/znodes/path';
 import { parseConnectString } from '../../../zk/api/connectString';
 import { ZkError } from '../../../zk/api/errors';
@@ -34,7 +33,7 @@ export class LiveCheck {
   private readonly details = new Map<string, ServerDetails>();
   private readonly previousDetails = new Map<string, ServerDetails>();
   private departures: readonly Departure[] = [];
-  private rootAcl: readonly AclEntry[] | undefined;
+  private rootAcl: ServerObservations['rootAcl'];
   private scans: readonly { from: number; to: number }[] = [];
   private scannedReplyBytes = 0;
   private baseline: Baseline | undefined;
@@ -166,10 +165,11 @@ export class LiveCheck {
     this.update();
   }
 
-  private async readRootAcl(): Promise<readonly AclEntry[] | undefined> {
+  private async readRootAcl(): Promise<ServerObservations['rootAcl']> {
     const { client, route, readOptions } = this.sampler;
     const address = parseConnectString(route.connectString);
-    if (isProblems(address) || address.chroot !== '') return undefined;
+    if (isProblems(address)) return undefined;
+    if (address.chroot !== '') return 'chroot';
     if (client.state.kind !== 'connected') return this.rootAcl;
     try {
       const signal = AbortSignal.timeout(readOptions.timeoutMs);

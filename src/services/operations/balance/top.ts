@@ -7,9 +7,9 @@ import {
   rankClients,
   type RankedClient,
 } from '../../../domain/health/monitoring/clientRates';
-import type { ClientSurvey } from '../../../domain/health/monitoring/clientSurvey';
+import { type ClientSurvey, servingMembers } from '../../../domain/health/monitoring/clientSurvey';
 import { type Ephemerals, knownValue } from '../../../domain/health/monitoring/observations';
-import { listAddresses } from '../../../domain/health/monitoring/serverNames';
+import { listAddresses, memberAddresses } from '../../../domain/health/monitoring/serverNames';
 import { stepsOf } from '../../../domain/health/rules/server/history';
 import { type PathRate, rankPaths } from '../../../domain/operations/balance/pathRates';
 import { type ClientReader, describeRefusal } from './clientReader';
@@ -72,9 +72,15 @@ export async function measureTop(reader: ClientReader, options: TopOptions): Pro
     .map(({ increase, before, after }) => (1000 * increase) / (after.at - before.at));
   const ephemerals = options.withOwners ? await reader.ephemerals() : undefined;
   const watches = options.withWatches ? await countWatches(reader) : undefined;
-  const uncounted = survey.sample.members.filter(
+  const missing = survey.sample.members.filter(
     ({ address }) => !before.has(address) || !after.has(address),
   );
+  const uncounted = missing.filter(({ address }) =>
+    [first, survey].every(({ sample }) =>
+      memberAddresses(servingMembers(sample)).includes(address),
+    ),
+  );
+  const absent = missing.filter((member) => !uncounted.includes(member));
   const refusals = [
     ...[...first.unlisted, ...survey.unlisted].flatMap(({ refusal }) => refusal ?? []),
     ...[ephemerals, watches].flatMap((result) =>
@@ -82,6 +88,11 @@ export async function measureTop(reader: ClientReader, options: TopOptions): Pro
     ),
   ];
   const notMeasured = [...new Set(refusals.map(describeRefusal))];
+  if (absent.length > 0) {
+    notMeasured.push(
+      l10n.t('Traffic is unknown for {0}: not reached, or not serving.', listAddresses(absent)),
+    );
+  }
   if (uncounted.length > 0) {
     notMeasured.push(
       l10n.t(

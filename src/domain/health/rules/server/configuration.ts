@@ -92,11 +92,16 @@ const hasSnapshotCommand = (version = ''): boolean => !/^3\.[0-8]\b/.test(versio
  */
 export function adminServerOpen(observations: ServerObservations): RuleOutcome[] {
   const { details, rootAcl } = observations;
-  const isOpen = rootAcl?.some((entry) => isAnyone(entry) && entry.permissions === ALL_PERMISSIONS);
+  const acl = rootAcl === 'chroot' ? undefined : rootAcl;
+  const isOpen = acl?.some((entry) => isAnyone(entry) && entry.permissions === ALL_PERMISSIONS);
   const gaps = findGaps(observations, l10n.t('AdminServer access'), ({ address }) => {
     const own = details.get(address);
     if (!own) return detailObstacle(own, 'conf');
     if (own.adminServer === undefined || isOpen === false) return undefined;
+    if (rootAcl === 'chroot')
+      return {
+        reason: l10n.t("The chroot hides the root znode's ACL. Connect without it to check."),
+      };
     if (isOpen === undefined) return { reason: l10n.t("The root znode's ACL could not be read.") };
     if (own.adminServer === 'network') return undefined;
     return {

@@ -435,6 +435,11 @@ describe('admin-server-open', () => {
     expect(findingsOf('admin-server-open', { ...exposed, rootAcl: [] })).toEqual([]);
   });
 
+  it('says that a chroot hides the root', () => {
+    const reasons = reasonsOf('admin-server-open', { ...exposed, rootAcl: 'chroot' });
+    expect(reasons).toEqual([expect.stringContaining('chroot')]);
+  });
+
   it('is unknown without the ACL of the root', () => {
     expect(reasonsOf('admin-server-open', exposed)).toEqual([expect.stringContaining('ACL')]);
   });
