@@ -175,9 +175,11 @@ function generateFiles(facts: PlanFacts, options: WriteOptions): Result<Generate
     prometheus: () => written(...prometheusFiles(facts, servers, options, hasKubernetes)),
     pool: () => written(...poolFiles(facts, { planFile, name: poolName(name) })),
     summary: () => {
-      const [file] = options.targets.has('zoo') ? writeZoo().files : [];
+      const { files, notes } = options.targets.has('zoo') ? writeZoo() : written();
+      const [file] = files;
+      const caveats = notes.filter(({ kind }) => kind === 'sizeDiffers');
       const mergedCfg = file && merge(zoo.existing, file);
-      const details = { list, dynamicFile, hasTls, hasTlsInPods, mergedCfg };
+      const details = { list, dynamicFile, hasTls, hasTlsInPods, mergedCfg, caveats };
       return written(summary(facts, servers, { ...options, ...details }));
     },
     local: () => written(...localEnsemble(facts, servers, { planFile, ports: localPorts })),

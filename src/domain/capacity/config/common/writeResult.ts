@@ -9,7 +9,7 @@ export interface WriteNote {
    */
   readonly text: (path: string) => string;
   /** Set only on the notes that other code acts on. */
-  readonly kind?: 'listChanged' | 'settingChanged' | 'renamed';
+  readonly kind?: 'listChanged' | 'settingChanged' | 'sizeDiffers' | 'renamed';
 }
 
 /** Returns a note's message, with its path relative to the output folder. */

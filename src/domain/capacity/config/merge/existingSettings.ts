@@ -11,13 +11,14 @@ const PATH = 'zoo.cfg';
 const DEFAULTS: Readonly<Record<string, number>> = {
   tickTime: 3000,
   maxClientCnxns: 60,
-  'autopurge.purgeInterval': 0,
 };
 /** Limits that a plan never lowers, since clients that it doesn't know would be refused or expire. */
 const CLIENT_LIMITS = ['maxClientCnxns', 'maxSessionTimeout'];
+/** A plan never lowers these either, since a server would delete snapshots that the user keeps. */
+const RETENTION = ['autopurge.snapRetainCount', 'autopurge.purgeInterval'];
 /** Limits that a plan may lower, but not silently. */
 const LIMITS = [
-  ...['initLimit', 'syncLimit', 'globalOutstandingLimit', 'autopurge.snapRetainCount'],
+  ...['initLimit', 'syncLimit', 'globalOutstandingLimit'],
   ...['snapCount', 'preAllocSize', 'commitLogCount'],
 ];
 
@@ -48,6 +49,21 @@ export function reconcileKeys(planned: readonly ConfigKey[], cfg: ZooCfg): Recon
       );
     return [{ path: PATH, text }];
   });
+  const retained = keys.filter(
+    ({ key, value }) => RETENTION.includes(key) && value !== numberIn(planned, key),
+  );
+  if (retained.length > 0) {
+    notes.push({
+      kind: 'sizeDiffers',
+      path: PATH,
+      text: (file) =>
+        l10n.t(
+          '{0} keeps {1}, so the planned disk may be too small. Set ensemble.snapshotsKept and ensemble.purgeIntervalHours in the plan to match, or edit the file.',
+          file,
+          commaList(retained.map(({ key, value }) => `${key}=${value}`)),
+        ),
+    });
+  }
   const changes = isInUse ? loweredLimits(keys, cfg) : [];
   if (changes.length > 0) {
     notes.push({
@@ -62,7 +78,7 @@ export function reconcileKeys(planned: readonly ConfigKey[], cfg: ZooCfg): Recon
     });
   }
   const purges = (numberIn(keys, 'autopurge.purgeInterval') ?? 0) > 0;
-  if (isInUse && purges && currentNumber(cfg, 'autopurge.purgeInterval') === 0) {
+  if (isInUse && purges && (currentNumber(cfg, 'autopurge.purgeInterval') ?? 0) <= 0) {
     const snapshots = numberIn(keys, 'autopurge.snapRetainCount') ?? 0;
     notes.push({
       kind: 'settingChanged',
@@ -96,6 +112,10 @@ function reconcileKey(planned: ConfigKey, cfg: ZooCfg): ConfigKey[] {
     const reason = `kept, since clients may need more than the plan’s ${value}`;
     return [{ key, value: limit, reason }];
   }
+  if (RETENTION.includes(key) && current && (currentNumber(cfg, key) ?? 0) > Number(value)) {
+    const reason = `kept, although the plan sizes the disk for ${value}`;
+    return [{ key, value: cfgNumber(cfg, key) ?? current, reason }];
+  }
   return [planned];
 }
 
@@ -114,8 +134,17 @@ function loweredLimits(keys: readonly ConfigKey[], cfg: ZooCfg): string[] {
 
 /** The value in effect, including ZooKeeper's default. Undefined if it is not a number. */
 function currentNumber(cfg: ZooCfg, key: string): number | undefined {
+  if (key === 'autopurge.purgeInterval') return purgeHours(cfgValue(cfg, key));
   if (cfg.values.has(key)) return cfgNumber(cfg, key);
   return DEFAULTS[key] ?? Number(defaultValue(key, currentNumber(cfg, 'tickTime') ?? NaN));
+}
+
+const PER_HOUR: Readonly<Record<string, number>> = { ms: 3_600_000, s: 3600, m: 60, d: 1 / 24 };
+
+/** Autopurge is off by default, and ZooKeeper 3.10 accepts a unit. */
+function purgeHours(interval = '0'): number | undefined {
+  const [, count, unit = ''] = /^([+-]?\d{1,15})(ms|[smhd])?$/.exec(interval.toLowerCase()) ?? [];
+  return count === undefined ? undefined : Number(count) / (PER_HOUR[unit] ?? 1);
 }
 
 function numberIn(keys: readonly ConfigKey[], name: string): number | undefined {

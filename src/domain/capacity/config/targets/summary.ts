@@ -8,6 +8,7 @@ import { hostSpecificAddressKeys, keepsLogsWithData, LOG_DIR } from '../common/h
 import type { ServerList } from '../common/serverList';
 import type { PlannedServer } from '../common/servers';
 import { items, markdownTable, markdownText } from '../common/text';
+import { noteText, type WriteNote } from '../common/writeResult';
 import { parseZooCfg } from '../common/zooCfgParse';
 import { chartValues } from './chartValues';
 import {
@@ -26,6 +27,8 @@ export interface SummaryOptions extends InstallOptions {
   readonly hasTlsInPods: boolean;
   /** The text of `zoo.cfg` after this write, if it is among the targets. */
   readonly mergedCfg: string | undefined;
+  /** What the files keep, although the plan's answer doesn't hold for it. */
+  readonly caveats: readonly WriteNote[];
 }
 
 /**
@@ -37,7 +40,7 @@ export function summary(
   servers: readonly PlannedServer[],
   options: SummaryOptions,
 ): ConfigFile {
-  const { planFile, list, existing, name, targets, hasTlsInPods, mergedCfg } = options;
+  const { list, existing, name, targets, hasTlsInPods, mergedCfg } = options;
   // Containers have their own names and IDs.
   const hasHosts = targets.has('zoo') || list.known.size > 0;
   const cfg = parseZooCfg(existing.get('zoo.cfg') ?? '');
@@ -49,7 +52,7 @@ export function summary(
   const part = (label: string, lines: readonly string[]) => [block('markdown', label, lines)];
   const blocks = [
     ...part('plan', [
-      ...decisions(facts, planFile),
+      ...decisions(facts, options),
       ...(isIncomplete ? MERGE_FIRST : []),
       ...(list.isFixed ? section('The server list was not changed', FIXED) : []),
       ...(keepsLogsWithData(cfg) ? LOG_FOLDER : []),
@@ -85,7 +88,7 @@ export function summary(
   };
 }
 
-function decisions(facts: PlanFacts, planFile: string): string[] {
+function decisions(facts: PlanFacts, { planFile, caveats }: SummaryOptions): string[] {
   const { plan, input } = facts;
   const title = input.title === '' ? 'Capacity plan' : markdownText(input.title);
   const { headline, detail, cautions } = describeAnswer(facts);
@@ -95,6 +98,7 @@ function decisions(facts: PlanFacts, planFile: string): string[] {
     ...[`${headline}.`, detail, ...cautions.map(({ message }) => message)]
       .filter((line) => line !== '')
       .map(markdownText),
+    ...caveats.flatMap((note) => ['', `**${markdownText(noteText(note))}**`]),
     '',
     markdownText(planLine(facts, planFile)),
     MINIMUM_VERSION,

@@ -142,6 +142,27 @@ describe('writing a plan into a working zoo.cfg', () => {
     expect([value('maxSessionTimeout'), notes]).toEqual([expected, messages]);
   });
 
+  it.each(['24', '2d'])('keeps a longer retention, and says that it takes disk: %s', (interval) => {
+    const own = ['autopurge.snapRetainCount=30', `autopurge.purgeInterval=${interval}`];
+    const { files, notes } = write({ 'zoo.cfg': `${WORKING}${own.join('\n')}\n` });
+    expect(files.get('zoo.cfg')?.split('\n')).toEqual(expect.arrayContaining(own));
+    expect(notes).toEqual([
+      expect.stringContaining(`keeps ${own.join(', ')}, so the planned disk`),
+    ]);
+    expect(files.get('PLAN.md')).toContain('so the planned disk may be too small');
+  });
+
+  it.each([30, 40])('follows a plan that keeps %i snapshots', (snapshotsKept) => {
+    const existing = { 'zoo.cfg': `${WORKING}autopurge.snapRetainCount=30\n` };
+    const { notes, value } = write(existing, sampleFacts('queue', { snapshotsKept }));
+    expect([value('autopurge.snapRetainCount'), notes]).toEqual([String(snapshotsKept), []]);
+  });
+
+  it.each(['0', '-1', '0m'])('warns before replacing a purgeInterval of %s', (off) => {
+    const own = `autopurge.snapRetainCount=30\nautopurge.purgeInterval=${off}\n`;
+    expect(write({ 'zoo.cfg': WORKING + own }).notes.at(-1)).toContain('its newest 30 snapshots');
+  });
+
   it('reports lowered limits and warns before enabling autopurge', () => {
     const own = 'initLimit=60\nautopurge.purgeInterval=0\n';
     expect(write({ 'zoo.cfg': WORKING + own }).notes).toEqual([
