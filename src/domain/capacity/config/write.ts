@@ -6,7 +6,7 @@ import { formatServerLine, isWildcardAddress } from '../../common/serverLine';
 import { listHosts } from '../inputs/hosts';
 import { hasRunningServers } from '../inputs/inputFields';
 import type { PlanFacts } from '../report/plan';
-import { memoryMiB, neededMiB } from './common/facts';
+import { memoryMiB, neededMiB, plannedHeapMiB } from './common/facts';
 import type { ConfigTarget, ExistingFiles, TargetOptions } from './common/file';
 import { PORT_KEYS } from './common/hostKeys';
 import { poolName } from './common/names';
@@ -167,7 +167,10 @@ function generateFiles(facts: PlanFacts, options: WriteOptions): Result<Generate
     zoo: writeZoo,
     dynamic: () => written(...zooCfgDynamic(facts, servers, zoo)),
     myid: () => written(...myids(servers)),
-    java: () => written(javaEnv(facts, planFile, existing.get('java.env'))),
+    java: () => ({
+      files: [javaEnv(facts, planFile, existing.get('java.env'))],
+      notes: heapNotes(facts),
+    }),
     metrics: () => written(),
     compose: () => compose(facts, options),
     kubernetes: () => kubernetes(facts, { ...options, hasTls: hasTlsInPods }),
@@ -177,7 +180,7 @@ function generateFiles(facts: PlanFacts, options: WriteOptions): Result<Generate
     summary: () => {
       const { files, notes } = options.targets.has('zoo') ? writeZoo() : written();
       const [file] = files;
-      const caveats = notes.filter(({ kind }) => kind === 'sizeDiffers');
+      const caveats = [...heapNotes(facts), ...notes].filter(({ kind }) => kind === 'sizeDiffers');
       const mergedCfg = file && merge(zoo.existing, file);
       const details = { list, dynamicFile, hasTls, hasTlsInPods, mergedCfg, caveats };
       return written(summary(facts, servers, { ...options, ...details }));
@@ -252,6 +255,28 @@ function refuseSizes(facts: PlanFacts, { targets, existing }: WriteOptions): Pro
     memoryMiB(facts),
   );
   return [problem('heap', 'java.env', message)];
+}
+
+/** Reports a heap in `java.env` with which the servers carry less than the plan says. */
+function heapNotes(facts: PlanFacts): WriteNote[] {
+  const { ownHeap } = facts;
+  const fits = neededMiB(facts) <= memoryMiB(facts);
+  if (ownHeap === undefined || (fits && ownHeap >= plannedHeapMiB(facts))) return [];
+  const text = (file: string): string =>
+    fits
+      ? l10n.t(
+          '{0} keeps your heap of {1} MiB, but the plan assumes {2} MiB. Remove yours, or enter it as ensemble.heapBytes in the plan.',
+          file,
+          ownHeap,
+          plannedHeapMiB(facts),
+        )
+      : l10n.t(
+          '{0} keeps your heap of {1} MiB, which doesn’t fit in the plan’s {2} MiB of memory. Lower it, or plan more memory.',
+          file,
+          ownHeap,
+          memoryMiB(facts),
+        );
+  return [{ kind: 'sizeDiffers', path: 'java.env', text }];
 }
 
 const plaintextNote = (path: string): WriteNote => ({

@@ -163,6 +163,17 @@ describe('writing a plan into a working zoo.cfg', () => {
     expect(write({ 'zoo.cfg': WORKING + own }).notes.at(-1)).toContain('its newest 30 snapshots');
   });
 
+  it.each([
+    ['2g', 'heap of 2048 MiB, which doesn’t fit'],
+    ['64m', 'heap of 64 MiB, but the plan assumes'],
+  ])('says that the plan doesn’t hold for -Xmx%s', (heap, text) => {
+    const facts = sampleFacts('queue', { memoryBytes: 2 ** 31 });
+    const existing = { 'java.env': `SERVER_JVMFLAGS=-Xmx${heap}\n` };
+    const { files, notes } = write(existing, facts, ['zoo', 'java', 'summary']);
+    expect(notes).toEqual([expect.stringContaining(text)]);
+    expect(files.get('PLAN.md')).toContain(text);
+  });
+
   it('reports lowered limits and warns before enabling autopurge', () => {
     const own = 'initLimit=60\nautopurge.purgeInterval=0\n';
     expect(write({ 'zoo.cfg': WORKING + own }).notes).toEqual([
