@@ -1,7 +1,7 @@
 import * as l10n from '../../base/l10n';
 import { TARGETS } from '../../domain/capacity/config/common/file';
 import { parsePlan } from '../../domain/capacity/plan/document';
-import { describeLoadSource } from '../../domain/capacity/report/answer';
+import { describeLoadSource } from '../../domain/capacity/report/loadSource';
 import { describeNearest } from '../../domain/capacity/report/nearestText';
 import { planFacts } from '../../domain/capacity/report/plan';
 import { describeMissedGoals, formatPlan } from '../../domain/capacity/report/planText';

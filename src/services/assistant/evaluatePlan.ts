@@ -1,6 +1,6 @@
 import { UserError } from '../../base/userError';
 import { DOCUMENT_VERSION, parsePlan } from '../../domain/capacity/plan/document';
-import { describeLoadSource } from '../../domain/capacity/report/answer';
+import { describeLoadSource } from '../../domain/capacity/report/loadSource';
 import { explainInfeasiblePlan } from '../../domain/capacity/report/nearestText';
 import { planFacts } from '../../domain/capacity/report/plan';
 import { formatPlan } from '../../domain/capacity/report/planText';

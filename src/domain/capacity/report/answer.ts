@@ -4,7 +4,6 @@ import { BYTES, BYTES_PER_SECOND, formatQuantity } from '../../common/quantity';
 import { TYPICAL_DISK_BANDWIDTH } from '../inputs/costs';
 import type { PlanInput } from '../inputs/inputFields';
 import { isUnproven } from '../plan/calibration';
-import type { Provenance } from '../plan/document';
 import { NETWORKS, VOTERS_TO_SURVIVE } from '../plan/ensembleShape';
 import { countWatchersPerWrite, type Evaluation } from '../plan/evaluate';
 import type { PlanFacts } from './plan';
@@ -124,12 +123,4 @@ export function listAssumptions({ input, computed: { shape, pool } }: PlanFacts)
 export function describeAvailability({ computed: { shape, sizing } }: PlanFacts): string {
   const seconds = 60 * shape.layout.minutesAYear + sizing.elections.secondsAYear;
   return l10n.t('about {0} per year, estimated', formatLongTime(seconds, 1));
-}
-
-const MAX_SOURCE = 300;
-
-/** Says how the load was measured. Empty if it was not. */
-export function describeLoadSource(measured: Provenance): string {
-  const source = measured['ownLoad.writesPerSecond'];
-  return source === undefined ? '' : l10n.t('Load: {0}.', source.slice(0, MAX_SOURCE));
 }

@@ -2,13 +2,9 @@ import * as l10n from '../../../base/l10n';
 import { isProblems, type Problem } from '../../common/problem';
 import { parsePlan, type PlanDocument } from '../plan/document';
 import { fieldAt, parseFieldPath } from '../plan/paths';
-import {
-  describeAnswer,
-  describeAvailability,
-  describeLoadSource,
-  listAssumptions,
-} from './answer';
+import { describeAnswer, describeAvailability, listAssumptions } from './answer';
 import { describeLatency } from './latency';
+import { describeLoadSource } from './loadSource';
 import { describeNearest } from './nearestText';
 import { planFacts, type PlanFacts } from './plan';
 import { describeGoals, formatGoalValues, groupResults } from './resultText';

@@ -12,10 +12,12 @@ import { AVERAGE_WRITE_SHARE } from '../../capacity/load/zooKeeperLoad';
 import { DOCUMENT_VERSION, readPlan } from '../../capacity/plan/document';
 import type { InputChange } from '../../capacity/plan/edit';
 import { fieldAt, parseFieldPath, pathText, withValueAt } from '../../capacity/plan/paths';
+import { LOAD_SOURCES } from '../../capacity/report/loadSource';
 import { planFacts } from '../../capacity/report/plan';
 import { sumOf } from '../../common/arithmetic';
 import { MAX_TEXT } from '../../common/fields/fields';
 import { readField } from '../../common/fields/readField';
+import { inEnglish } from '../../common/language';
 import { formatLongTime, significant } from '../../common/numbers';
 import { isProblems } from '../../common/problem';
 import { isVoteKey } from '../../common/quorum';
@@ -323,9 +325,10 @@ function adoptWrites(
   const writes = rest(peak.usage.writes ?? 0, 'writes');
   const current = rest(measureRecentActivity(observations)?.writes ?? 0, 'averageWrites');
   const watchers = measureWatchersPerWrite(samples);
-  const caveat = mean ? '' : '; the write size was assumed, as the servers reported too little';
+  const seen = describePeak(peak);
+  const from = mean ? seen : inEnglish(() => LOAD_SOURCES.withoutSize(seen));
   return [
-    ...input('ownLoad.writesPerSecond', writes, describePeak(peak) + caveat),
+    ...input('ownLoad.writesPerSecond', writes, from),
     // Nothing shows that the current rate will drop, but a quiet moment says little about a day.
     ...input(
       'ownLoad.averageWritesPerSecond',
@@ -377,14 +380,13 @@ function adoptLargestWrites(
 
 function describePeak({ source, seconds, usage }: PeakLoad): string {
   const days = Math.max(1, Math.round(seconds / 86_400));
-  const period = days === 1 ? 'the last day' : `the last ${days} days`;
-  const text =
-    source === 'prometheus'
-      ? `the peak of ${period} in Prometheus`
-      : source === 'daily'
-        ? `the highest that was seen while connected in ${period}; real peaks may be higher`
-        : `watched for only ${formatLongTime(seconds, 2)}, so real peaks may be much higher`;
-  return usage.reads === undefined ? `${text}; the servers do not report reads` : text;
+  return inEnglish(() => {
+    const text =
+      source === 'prometheus' || source === 'daily'
+        ? LOAD_SOURCES[source](`${days} d`)
+        : LOAD_SOURCES.watched(formatLongTime(seconds, 2));
+    return usage.reads === undefined ? LOAD_SOURCES.withoutReads(text) : text;
+  });
 }
 
 type Conf = ReadonlyMap<string, string>;

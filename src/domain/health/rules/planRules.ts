@@ -1,7 +1,9 @@
 import * as l10n from '../../../base/l10n';
 import { definePlanLimits } from '../../capacity/ensemble/limitTable';
 import { hasUses, type PlanInput } from '../../capacity/inputs/inputFields';
+import { LOAD_SOURCES } from '../../capacity/report/loadSource';
 import { planFacts } from '../../capacity/report/plan';
+import { inEnglish } from '../../common/language';
 import { bytes, short, significant } from '../../common/numbers';
 import { isProblems, joinMessages } from '../../common/problem';
 import type { Report } from '../../findings/finding';
@@ -74,7 +76,7 @@ function planExceeded(observations: PlanObservations): RuleOutcome[] {
     // With `uses`, no single input sets an amount. Reads are a lower bound if a server is silent.
     const isFixable = input && !hasUses(facts.input) && (id !== 'reads' || load.silent === 0);
     const value = isRate ? significant(measured) : measured;
-    const from = `measured over ${short(load.seconds)} s`;
+    const from = inEnglish(() => LOAD_SOURCES.measured(`${short(load.seconds)} s`));
     return {
       severity: 'warning',
       title: l10n.t('{0}: {1} measured, {2} planned', title, format(measured), format(planned)),

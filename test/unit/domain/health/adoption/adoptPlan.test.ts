@@ -1,6 +1,10 @@
-import { describe, expect, it } from 'vitest';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { ApplicationTree } from '../../../../../src/domain/applications/common/applicationTree';
 import { parsePlan } from '../../../../../src/domain/capacity/plan/document';
+import { describeLoadSource } from '../../../../../src/domain/capacity/report/loadSource';
+import { setLanguage, type Texts } from '../../../../../src/domain/common/language';
 import { isProblems } from '../../../../../src/domain/common/problem';
 import {
   adoptPlan,
@@ -191,10 +195,24 @@ describe('a plan saved from a running ensemble', () => {
       input: { ownLoad: { writesPerSecond: 900 } },
       measured: {
         'ownLoad.writesPerSecond': expect.stringMatching(
-          /^the peak of the last 7 days in Prometheus/,
+          /^the peak of the last 7 d in Prometheus/,
         ) as string,
       },
     });
+  });
+
+  it.each([
+    { seconds: 110 },
+    { seconds: 110, usage: { writes: 5 } },
+    { source: 'daily', seconds: 86_400 },
+    { source: 'prometheus', seconds: 7 * 86_400 },
+  ] as const)('saves the load’s source in English, and shows it translated: %j', (seen) => {
+    const bundle = join(import.meta.dirname, '../../../../../l10n/bundle.l10n.zh-cn.json');
+    setLanguage(JSON.parse(readFileSync(bundle, 'utf8')) as Texts);
+    onTestFinished(() => setLanguage({}));
+    const { measured } = adopt(observe(), { peak: { ...findPeakLoad(observe()), ...seen } });
+    expect(measured['ownLoad.writesPerSecond']).toMatch(/^[ -~]+$/);
+    expect(describeLoadSource(measured)).not.toMatch(/\b[a-z]{3}|;/);
   });
 
   it('writes files with the servers’ IDs, hosts, ports, folders and session timeouts', () => {
