@@ -56,7 +56,7 @@ export function describeRunsOut({
   const near = resources.filter(
     ({ factor, basis }) => factor < MAX_HEADROOM || basis === 'measured' || basis === 'atLeast',
   );
-  const label = near.length > 0 ? l10n.t('Everything else') : l10n.t('All resources');
+  const label = near.length > 0 ? l10n.t('Other resources') : l10n.t('All resources');
   const rest = { name: '', label, factor: MAX_HEADROOM, basis: 'estimated' } as const;
   const shown = resources.length - near.length > 1 ? [...near, rest] : resources;
   return {
@@ -123,7 +123,7 @@ function describeFactor({ factor, basis }: Headroom): string {
     return l10n.t('The pool is sized for this load, with little room to grow.');
   return factor >= MAX_HEADROOM || basis === 'atLeast'
     ? l10n.t('That can carry at least {0} times this load.', formatFactor(factor))
-    : l10n.t('That can carry about {0} times this load.', formatFactor(factor));
+    : l10n.t('That reaches its limit at about {0} times this load.', formatFactor(factor));
 }
 
 function describeTight(headroom: ResourceHeadroom): string {

@@ -32,6 +32,12 @@ describe('the answer of a plan', () => {
     expect(runsOut?.note).toContain(limit);
   });
 
+  it('doesn’t claim that everything else lasts when a setting doesn’t', () => {
+    const { runsOut } = report({ uses: { kafka: getInitialValue('uses.kafka') } });
+    expect(runsOut?.note).toContain('jute.maxbuffer');
+    expect(runsOut?.rows.at(-1)?.label).toBe('Other resources');
+  });
+
   it('mentions a distant setting only in the footnote', () => {
     const { answer, runsOut } = report({ ownLoad: { sessions: 1000, znodes: 10_000 } });
     expect(answer.detail).not.toContain('From');
