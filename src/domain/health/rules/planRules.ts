@@ -82,7 +82,13 @@ function planExceeded(observations: PlanObservations): RuleOutcome[] {
       title: l10n.t('{0}: {1} measured, {2} planned', title, format(measured), format(planned)),
       shortTitle: l10n.t('Beyond the plan'),
       evidence: l10n.t('The servers now handle more than planned.'),
-      remedy: [remedy],
+      remedy: [
+        hasUses(facts.input)
+          ? l10n.t(
+              'Update the workload’s numbers in the plan, or enter the difference under Add… › Custom numbers (ownLoad in the file).',
+            )
+          : remedy,
+      ],
       planFix: isFixable ? { field: `ownLoad.${input}`, value, from } : undefined,
     };
   });

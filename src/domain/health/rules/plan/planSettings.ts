@@ -1,6 +1,7 @@
 import * as l10n from '../../../../base/l10n';
 import { limitKeys, timeoutKeys } from '../../../capacity/config/common/zooKeys';
 import type { PlanLimit, PlanLimitId } from '../../../capacity/ensemble/limitTable';
+import { VOTERS_TO_SURVIVE } from '../../../capacity/plan/ensembleShape';
 import type { PlanFacts } from '../../../capacity/report/plan';
 import { groupBy } from '../../../common/groupBy';
 import { sentences } from '../../../common/joinText';
@@ -130,10 +131,12 @@ export function compareMembers({
     ];
   };
   const planFix = { field: 'ensemble.voters', value: voters, from: 'members of the ensemble' };
+  // A plan needs an odd number of voters, and enough for the failures that it must survive.
+  const isPlannable =
+    voters % 2 === 1 && voters >= VOTERS_TO_SURVIVE[facts.input.ensemble.survives];
   return [
-    // Plans allow only odd numbers of voters.
     ...compare(l10n.t('Voters'), voters, planned.voters).map((difference) =>
-      voters % 2 === 1 ? { ...difference, planFix } : difference,
+      isPlannable ? { ...difference, planFix } : difference,
     ),
     ...compare(l10n.t('Observers'), observers, planned.observers),
   ];

@@ -70,6 +70,12 @@ describe('the plan rules', () => {
     });
   });
 
+  it('offer no voter count that fails what the plan must survive', () => {
+    const plan = planFor(LOAD, { survives: 'failureDuringMaintenance' });
+    const [size] = withSettings({}, {}, plan).findings;
+    expect([size?.operation, size?.planFix]).toEqual(['changeMembers', undefined]);
+  });
+
   it('offer to change the members only where the size differs', () => {
     const [size] = withSettings({}, {}, planFor(LOAD, { voters: 5 })).findings;
     expect(size?.operation).toBe('changeMembers');
@@ -102,6 +108,7 @@ describe('the plan rules', () => {
     const { findings } = checkPlan(samplePlan('cache').input, observeThree(6, writing(10_000)));
     const writes = findings.find(({ title }) => title.startsWith('Writes per second'));
     expect(writes).toMatchObject({ rule: 'plan-exceeded', planFix: undefined });
+    expect(writes?.remedy[0]?.text).toContain('Add… › Custom numbers');
   });
 
   it('judge latency only after a minute', () => {
