@@ -286,13 +286,23 @@ const plaintextNote = (path: string): WriteNote => ({
 });
 
 /** Reports the servers whose host in the files is not the one in the plan. */
-function hostNotes({ input }: PlanFacts, servers: readonly PlannedServer[], path: string) {
-  return listHosts(input.ensemble).flatMap(({ id, host }): WriteNote[] => {
+function hostNotes(
+  { input }: PlanFacts,
+  servers: readonly PlannedServer[],
+  path: string,
+): WriteNote[] {
+  const moved = listHosts(input.ensemble).flatMap(({ id, host }) => {
     const kept = servers.find((server) => server.id === id)?.line.host ?? host;
-    const text = (file: string): string =>
-      l10n.t('{0} has server {1} on {2}, but the plan has it on {3}.', file, id, kept, host);
-    return kept === host || isWildcardAddress(host) ? [] : [{ path, text }];
+    return kept === host || isWildcardAddress(host) ? [] : [{ id, kept, host }];
   });
+  const text = (file: string): string =>
+    l10n.t(
+      '{0} keeps {1}, but the plan’s ensemble.hosts has {2}.',
+      file,
+      commaList(moved.map(({ id, kept }) => `server.${id}=${kept}`)),
+      commaList(moved.map(({ host }) => host)),
+    );
+  return moved.length > 0 ? [{ path, text }] : [];
 }
 
 function serverListNotes(

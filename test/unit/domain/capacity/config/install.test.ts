@@ -98,14 +98,14 @@ describe('a first installation', () => {
   });
 
   it('gives new servers the plan’s IDs and hosts, and never moves a listed server', () => {
-    const hosts = { 1: 'moved', 2: 'b', 3: 'c', 7: '[::7]', 9: 'e' };
+    const hosts = { 1: 'moved', 2: 'gone', 3: 'c', 7: '[::7]', 9: 'e' };
     const facts = sampleFacts('queue', { voters: 5, hosts });
     const { files, notes } = generate(facts, { existing: textsOf(false, ['a', 'b']) });
     expect(findFile(files, 'zoo.cfg.dynamic').text.match(/^server.*(?=:2888)/gm)).toEqual(
       ['1=a', '2=b', '3=c', '7=[::7]', '9=e'].map((server) => `server.${server}`),
     );
     expect(notes.map(noteText)).toContain(
-      'zoo.cfg.dynamic has server 1 on a, but the plan has it on moved.',
+      'zoo.cfg.dynamic keeps server.1=a, server.2=b, but the plan’s ensemble.hosts has moved, gone.',
     );
   });
 
