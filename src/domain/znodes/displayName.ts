@@ -3,7 +3,6 @@ import { escapeUnit } from '../common/escape';
 import { commaList } from '../common/joinText';
 import { formatCount } from '../common/numbers';
 import { parseSequence } from './names';
-import type { ZPath } from './path';
 
 const TAB_LENGTH = 40;
 
