@@ -9,7 +9,8 @@ import { zkwInProcess, zkwInShell, zkwUndo } from '../zkwProcess';
 /** Runs `zkw` against a server with a raised `jute.maxbuffer`, and checks the result with kazoo. */
 
 const LIMIT = 4_194_304;
-const VALUE = randomBytes(2_000_000);
+/** It is text, because replacing a binary value with text would also need `--force`. */
+const VALUE = Buffer.from(randomBytes(1_500_000).toString('base64'));
 let server: ZkServer;
 let kazoo: Kazoo;
 
