@@ -123,7 +123,7 @@ function describeFactor({ factor, basis }: Headroom): string {
     return l10n.t('The pool is sized for this load, with little room to grow.');
   return factor >= MAX_HEADROOM || basis === 'atLeast'
     ? l10n.t('That can carry at least {0} times this load.', formatFactor(factor))
-    : l10n.t('That reaches its limit at about {0} times this load.', formatFactor(factor));
+    : l10n.t('The limit is about {0} times this load.', formatFactor(factor));
 }
 
 function describeTight(headroom: ResourceHeadroom): string {
