@@ -457,6 +457,7 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
       const deliver = () => page.evaluate<undefined>('window.deliverTogether?.()');
       onTestFinished(deliver);
       await scene().kazoo.create('/_keys/twice/cfg', 'timeout=30', { makepath: true });
+      await open('/_keys/twice/cfg');
       await menu('twice', 'Delete…');
       const first = await Dialog.find(page);
       await page.evaluate(HOLD_MESSAGES);
