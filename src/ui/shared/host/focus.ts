@@ -18,8 +18,8 @@ const INPUT_SCHEMES = new Set(['vscode-scm', 'chatSessionInput', 'comment']);
 let expectedTitle: string | undefined;
 
 /**
- * Call this when opening or revealing a webview panel. VS Code has no promise for that, so its tab
- * can be reported long after `runOwnMove` has ended, and would look like the user's move.
+ * Call this before showing a webview panel, if the request may prompt afterward. VS Code returns no
+ * promise for that, so the tab event can arrive after `runOwnMove` ends and count as the user's.
  */
 export function expectTab(title: string): void {
   if (vscode.window.tabGroups.activeTabGroup.activeTab?.label !== title) expectedTitle = title;

@@ -27,7 +27,7 @@ export interface SummaryOptions extends InstallOptions {
   readonly hasTlsInPods: boolean;
   /** The text of `zoo.cfg` after this write, if it is among the targets. */
   readonly mergedCfg: string | undefined;
-  /** What the files keep, although the plan's answer doesn't hold for it. */
+  /** Warnings about existing heap or retention settings that the plan's sizing doesn't cover. */
   readonly caveats: readonly WriteNote[];
 }
 
