@@ -30,7 +30,10 @@ const DIAGNOSIS_TTL_MS = 30_000;
 const FIRST_POLL_MS = 100;
 const MAX_POLL_MS = 10_000;
 
-/** Ends an attempt on a silent server, because another one has answered. It is not a failure. */
+/** How long a session's only server may ignore the handshake before we ask for its status. */
+const ABANDONED_MS = 1_000;
+
+/** Ends a silent attempt, because a later connection got an answer. It is not a failure. */
 export class Skipped extends Error {}
 
 /** Chooses the next server, waits between attempts, and opens connections. */
@@ -61,7 +64,7 @@ export class Dialer {
    * Waits out the backoff and connects. Returns the socket and the SASL function to run on it, if
    * any.
    * @param remainingMs how long the session can survive without a connection
-   * @param skip aborted with `Skipped` if only other servers answer before `endSilence` is called
+   * @param skip aborted with `Skipped` if only other connections get an answer before `endSilence`
    */
   async open(
     host: HostPort,
@@ -77,6 +80,12 @@ export class Dialer {
     this.budget.spend(this.attemptCost, performance.now());
     if (this.maySkip && this.settings.hosts.length > 1)
       this.silence = setTimeout(() => void this.skipIfSilent(host, skip), SILENT_MS);
+    // Repeating a handshake for a new session could leave a spare one on a slow server.
+    else if (this.maySkip && remainingMs < Infinity)
+      this.silence = setTimeout(
+        () => void this.retryIfAbandoned(host, skip),
+        Math.max(ABANDONED_MS, this.budget.waitMs(performance.now())),
+      );
     try {
       const signal = AbortSignal.any([this.stop, skip.signal]);
       return { socket: await dial(host, this.dialOptions(signal)), signIn };
@@ -147,10 +156,27 @@ export class Dialer {
     const options = this.dialOptions(this.stop);
     const servers = [...new Set([host, ...this.settings.hosts])];
     const found = await findServer(servers, options, ({ server }) => server === host);
-    if (!found || found.server === host || silence !== this.silence) return;
+    if (found && found.server !== host && silence === this.silence) this.skipTo(found.server, skip);
+  }
+
+  /**
+   * A standalone server that is starting may neither answer nor close a connection (ZOOKEEPER-5051).
+   * Waiting for the connect timeout would fail the queued requests, and expire a short session.
+   */
+  private async retryIfAbandoned(host: HostPort, skip: AbortController): Promise<void> {
+    const { silence } = this;
+    this.budget.spend(this.attemptCost, performance.now());
+    const answer = await probeStatus(host, this.dialOptions(this.stop));
+    const isResponsive = answer === 'answers' || answer === 'NotServing';
+    if (!isResponsive || silence !== this.silence) return;
+    this.refundAttempt();
+    this.skipTo(host, skip);
+  }
+
+  private skipTo(server: HostPort, skip: AbortController): void {
     this.maySkip = false;
     this.failures--;
-    this.hosts.prefer(found.server);
+    this.hosts.prefer(server);
     skip.abort(new Skipped());
   }
 
@@ -196,24 +222,30 @@ export class DialBudget {
 
 const PROBE_TIMEOUT_MS = 2_000;
 
+/** Sends `srvr`, and returns how that ended. Never rejects. */
+function probeStatus(
+  { host, port }: HostPort,
+  options: DialOptions,
+): Promise<ServerCommandErrorCode | 'answers'> {
+  const timeoutMs = Math.min(PROBE_TIMEOUT_MS, options.timeoutMs);
+  return sendFourLetterWord(host, port, 'srvr', { ...options, timeoutMs }).then(
+    () => 'answers',
+    (error: unknown) => (error instanceof ServerCommandError ? error.code : 'Refused'),
+  );
+}
+
 /**
  * Probes a server with `srvr` to find out why it silently closed the connection. A server without a
  * quorum reports that, a server at its connection limit closes the connection again, and a TLS port
  * waits for more data.
  */
 async function diagnoseHangUp(
-  { host, port }: HostPort,
+  host: HostPort,
   failure: ConnectFailure,
   { tls, ...options }: DialOptions,
 ): Promise<ConnectFailure> {
-  const timeoutMs = Math.min(PROBE_TIMEOUT_MS, options.timeoutMs);
-  const probe = (security: Pick<DialOptions, 'tls'>): Promise<ServerCommandErrorCode | 'answers'> =>
-    sendFourLetterWord(host, port, 'srvr', { ...options, ...security, timeoutMs }).then(
-      () => 'answers',
-      (error: unknown) => (error instanceof ServerCommandError ? error.code : 'Refused'),
-    );
-  const answer = await probe({ tls });
-  const plain = tls && answer === 'ConnectionFailed' ? await probe({}) : undefined;
+  const answer = await probeStatus(host, { ...options, tls });
+  const plain = tls && answer === 'ConnectionFailed' ? await probeStatus(host, options) : undefined;
   const toFailure = (kind: PlainFailureKind, why: string) => ({
     server: failure.server,
     kind,

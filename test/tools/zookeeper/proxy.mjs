@@ -32,7 +32,6 @@ export class Proxy {
     allow: (/** @type {Side} */ to, /** @type {Buffer} */ chunk) => this.#allow(to, chunk),
   };
   #listener;
-  #target;
 
   /**
    * @param {{ readonly host: string, readonly port: number }} target
@@ -40,7 +39,8 @@ export class Proxy {
    * @param {string} host
    */
   constructor(target, port, host) {
-    this.#target = target;
+    /** Where new connections lead. */
+    this.target = target;
     this.port = port;
     this.host = host;
     this.connectString = host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
@@ -69,7 +69,7 @@ export class Proxy {
    * @param {{ readonly host: string, readonly port: number }} target
    */
   forwardTo({ host, port }) {
-    this.#target = { host, port };
+    this.target = { host, port };
     this.cutAll();
   }
 
@@ -119,7 +119,7 @@ export class Proxy {
       this.onRequest(request);
     });
     client.on('data', read);
-    const server = connect({ ...this.#target, noDelay: true });
+    const server = connect({ ...this.target, noDelay: true });
     const link = new ProxyLink(client, server, this.#conditions);
     this.#links.add(link);
     void Promise.all([closed(client), closed(server)]).then(() => this.#links.delete(link));

@@ -3,12 +3,14 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { ROOT } from '../../../../src/domain/znodes/path';
 import { withFollowerReader } from '../../../../src/services/znodes/subtree/followers';
 import type { ZkReader } from '../../../../src/zk/api/client';
 import type { ClientOptions } from '../../../../src/zk/api/clientOptions';
 import { createNodeClient } from '../../../../src/zk/engine/nodeClient';
 import { startTestSandbox } from '../../../integration/sandbox/sandboxSupport';
 import { zkwInProcess } from '../../../integration/zkwProcess';
+import { startProxy } from '../../../tools/zookeeper/proxy.mjs';
 
 const HOUR_MS = 3_600_000;
 
@@ -28,8 +30,10 @@ async function setUp() {
   return { ensemble, servers, silent, connectString: [...silent, ...servers].join() };
 }
 
+const toHost = (address = '') => ({ host: '127.0.0.1', port: Number(address.split(':')[1]) });
+
 function createClient(connectString: string, first?: string, options?: Partial<ClientOptions>) {
-  const firstServer = first ? { host: '127.0.0.1', port: Number(first.split(':')[1]) } : undefined;
+  const firstServer = first ? toHost(first) : undefined;
   const client = createNodeClient({ connectString, firstServer, ...options });
   onTestFinished(() => client.close());
   return client;
@@ -66,6 +70,24 @@ test('a session resumes on a server that answers, although a silent one is next'
   const before = client.state;
   await ensemble.stopServer(1);
   expect(await moved).toMatchObject({ ...before, server: servers[1] });
+});
+
+// A real server does this only during a few milliseconds of its startup (ZOOKEEPER-5051).
+test('a session resumes on its only server, although that abandons a connection', async () => {
+  const { servers, silent } = await setUp();
+  const server = toHost(servers[0]);
+  const proxy = await startProxy(server);
+  onTestFinished(() => proxy.stop());
+  const client = createClient(proxy.connectString, undefined, { connectTimeoutMs: HOUR_MS });
+  await client.connect();
+  const before = client.state;
+  await new Promise((abandoned) => {
+    proxy.onConnect = abandoned;
+    proxy.forwardTo(toHost(silent[0]));
+  });
+  proxy.target = server;
+  await client.getChildren(ROOT);
+  expect(client.state).toEqual(before);
 });
 
 test('zkw does not wait for a silent server', async () => {
