@@ -88,13 +88,27 @@ export function checkPassphrase(
   } catch (error) {
     if (isPkcs12(content) && isOutdatedEncryption(error)) return 'outdated';
     const cause = messageOf(error);
-    return isWrongPassphrase(cause) ? 'wrong' : { cause };
+    // A PEM key has no checksum, so one wrong passphrase in 256 yields valid padding and then fails
+    // to decode. A malformed file gives the same error, but for every passphrase.
+    const isGarbled = cause.includes('DECODER routines') && rejectsOtherPassphrases(bytes);
+    return isWrongPassphrase(cause) || isGarbled ? 'wrong' : { cause };
   }
+}
+
+function rejectsOtherPassphrases(key: Buffer): boolean {
+  return ['1', '2', '3'].some((passphrase) => {
+    try {
+      createPrivateKey({ key, passphrase });
+      return false;
+    } catch (error) {
+      return isWrongPassphrase(messageOf(error));
+    }
+  });
 }
 
 /**
  * Matches the messages of Node's OpenSSL and VS Code's BoringSSL, since there is no better signal.
  */
 function isWrongPassphrase(failure: string): boolean {
-  return /mac verify|bad.decrypt|(bad|incorrect).password|interrupted or canceled/i.test(failure);
+  return /mac verify|bad.decrypt|(bad|incorrect).password/i.test(failure);
 }
