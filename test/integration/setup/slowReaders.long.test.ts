@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { emptyServer } from '../emptyServer';
+import { startStandalone } from '../../tools/zookeeper/server.mjs';
 import { bytes, connected, path } from '../engineSupport';
 import { program } from '../zkwProcess';
 
@@ -39,8 +39,12 @@ it('zkw mcp reads requests no faster than its client reads the replies', async (
 }, 120_000);
 
 it('zkw watch stops, and says so, instead of holding changes for a stalled reader forever', async () => {
-  const { connectString } = await emptyServer();
+  // A server keeps its latest 500 transactions in its heap, so these would burden a shared one.
+  const server = await startStandalone();
+  onTestFinished(() => server.stop());
+  const { connectString } = server;
   const { client } = await connected(connectString);
+  onTestFinished(() => client.close());
   const znode = { path: path('/busy'), data: bytes('') };
   await client.transaction([{ type: 'create', ...znode }]);
   const child = start('watch', connectString, '/busy', '--json');
@@ -52,7 +56,8 @@ it('zkw watch stops, and says so, instead of holding changes for a stalled reade
     ...znode,
     version: -1,
   }));
-  while (!stderr.includes('fell 100,000 changes behind')) await client.transaction(steps);
+  for (let sent = 0; sent < 125_000; sent += steps.length) await client.transaction(steps);
+  await expect.poll(() => stderr, { timeout: 120_000 }).toContain('fell 100,000 changes behind');
   const [stdout] = await Promise.all([text(child.stdout), once(child, 'exit')]);
   expect([stdout.at(-1), child.exitCode]).toEqual(['\n', 1]);
 }, 180_000);

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { silentLogger } from '../../../src/base/logger';
 import { Random } from '../../../src/base/random';
 import { ChangeFeed, type FeedOptions } from '../../../src/services/znodes/feed/changeFeed';
@@ -118,6 +118,56 @@ for (const [fault, test] of [
     expect(replayed).toEqual(existing);
   });
 }
+
+it('lists each deletion once if the server reports a folder before its children', async () => {
+  const all = ['/once/shop', '/once/shop/db', '/once/shop/db/url', '/once/shop/flag'];
+  for (const at of ['/once', ...all]) await kazoo.create(at);
+  const { client, proxy, events, isWatching } = await watch('/once');
+  for (const at of all) await client.getData(path(at), { watch: true });
+  proxy.refuse();
+  proxy.cutAll();
+  await until('the gap', () => !isWatching());
+  for (const at of all.toReversed()) await kazoo.delete(at);
+  await proxy.accept();
+  await until('the gap ends', isWatching);
+  const deleted = events.filter(({ type }) => type === 'deleted');
+  expect(deleted.map((event) => event.path).sort()).toEqual(all);
+});
+
+it('stops waiting for a slow read once its version is replaced', async () => {
+  await kazoo.create('/hot');
+  const { client, events } = await watch('/hot');
+  const getAcl = vi.spyOn(client, 'getAcl').mockReturnValue(new Promise(() => undefined));
+  const write = () => client.setData(path('/hot'), bytes('x'), -1);
+  await write();
+  await until('the read starts', () => getAcl.mock.calls.length > 0);
+  await write();
+  const ended: number[] = [];
+  const changes = events.flatMap((event) => (isFeedMark(event) ? [] : [event]));
+  for (const [at, { after }] of changes.entries()) void after?.reading?.then(() => ended.push(at));
+  await expect.poll(() => ended).toEqual([0]);
+});
+
+it('keeps waiting for a value that was read just before it was replaced', async () => {
+  await kazoo.create('/close');
+  const { client, feed } = await watch('/close');
+  const write = (text: string) => client.setData(path('/close'), bytes(text), -1);
+  const getData = client.getData.bind(client);
+  vi.spyOn(client, 'getData').mockImplementationOnce(async (at) => {
+    const value = await getData(at);
+    await write('second');
+    await client.sync(at);
+    return value;
+  });
+  const values: string[] = [];
+  feed.onDidSee((event) => {
+    const after = isFeedMark(event) ? undefined : event.after;
+    void after?.reading?.then(() => values.push(Buffer.from(after.data ?? []).toString()));
+  });
+  await write('first');
+  await until('both reads end', () => values.length === 2);
+  expect(values.toSorted()).toEqual(['first', 'second']);
+});
 
 it('groups what a session registered, and names holders by value or by session', async () => {
   const other = await startKazoo(server.connectString);

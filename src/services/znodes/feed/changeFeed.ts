@@ -70,6 +70,8 @@ export class ChangeFeed extends DisposableOwner {
   private readonly openGaps: FeedGap[] = [];
   /** The latest registrations that were deleted, which still name their sessions. */
   private readonly departed: Sighting[] = [];
+  /** Called when a znode changes while its latest version is being read. */
+  private readonly onReplaced = new Map<ZPath, () => void>();
   private gapCount = 0;
   private lastId = 0;
   private pendingReads = 0;
@@ -95,6 +97,7 @@ export class ChangeFeed extends DisposableOwner {
         if (!this.covers(path)) this.events.fire({ ...change, ...this.stamp(path) });
         return;
       }
+      this.onReplaced.get(path)?.();
       if (type === 'deleted' && before && labelInstance(before, options)) {
         if (this.departed.push(before) > MAX_DEPARTED) this.departed.shift();
       }
@@ -365,13 +368,25 @@ export class ChangeFeed extends DisposableOwner {
       if (isSame) sighting.data = new Uint8Array(value.data);
     };
     this.pendingReads++;
-    sighting.reading = this.queue
+    const filled = this.queue
       .run(fill)
       .catch((error: unknown) => {
         if (ZkError.is(error, 'NoAuth')) this.markDenied(path);
         else delete sighting.reading;
       })
       .finally(() => this.pendingReads--);
+    // The stat of a replaced version is discarded. On a busy znode, its reply is stuck behind the
+    // events, so waiting for it would hold up every later change.
+    sighting.reading = new Promise((resolve) => {
+      const stopWaiting = (): void => {
+        if (!sighting.stat) resolve();
+      };
+      this.onReplaced.set(path, stopWaiting);
+      void filled.then(() => {
+        if (this.onReplaced.get(path) === stopWaiting) this.onReplaced.delete(path);
+        resolve();
+      });
+    });
   }
 }
 

@@ -10,7 +10,7 @@ export interface Sighting {
   access?: { readonly acl: readonly AclEntry[]; readonly aversion: number };
   /** Set only if anyone may read the value. */
   data?: Uint8Array;
-  /** Resolves once the read has ended, with or without a result. */
+  /** Resolves once the read has a result, or can no longer get one. */
   reading?: Promise<void>;
 }
 

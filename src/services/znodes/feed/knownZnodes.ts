@@ -75,9 +75,10 @@ export class KnownZnodes {
     // If a znode that we already know is created, we missed its deletion. Report that first.
     if (type === 'created' && this.nodes.has(path)) this.apply('deleted', path, true);
     const node = this.nodes.get(path);
-    // After a reconnection, the server reports a deletion once for each kind of watch.
+    // After a reconnection, the server reports a deletion once for each kind of watch, and may
+    // report it after the parent's. Only a listing or a live event shows that the znode was back.
     const isRepeated = !node && this.recent.get(path)?.type === type;
-    if (type === 'deleted' && isRepeated && this.isListed(path) === false) return;
+    if (type === 'deleted' && isRepeated && !(this.isListed(path) ?? !isInferred)) return;
     if (type === 'deleted') this.applyMissed(path, [...(node?.names ?? [])], []);
     this.recent.delete(path);
     trim(this.recent.set(path, { type, time: performance.now() }), MAX_RECENT);
