@@ -55,6 +55,8 @@ it(
     };
     const [stopText, stopJson] = await Promise.all([watch(), watch('--json')]);
 
+    // After a gap, the note may name another folder first.
+    expect(texts()).toContain(SKIPPED);
     await instance.close();
     const script = join(import.meta.dirname, 'orderLocks.py');
     await run(await findPython('kazoo'), [script, connectString, `${PER_SECOND}`, `${SECONDS}`]);
@@ -64,9 +66,10 @@ it(
     const [text, json] = [await stopText(), await stopJson()];
     const locks = PER_SECOND * SECONDS;
     expect(texts('/', '10.0.1.11')).toContain(LEFT);
+    expect(text).toContain(SKIPPED);
     for (const lines of [texts().join('\n'), text]) {
       expect(lines).toContain(LEFT);
-      expect(lines).toContain(SKIPPED);
+      expect(lines).toContain('Too many znodes to read');
       const counts = [...lines.matchAll(/([\d,]+) short lock/g)].map(([, count = '']) =>
         Number(count.replaceAll(',', '')),
       );

@@ -89,11 +89,12 @@ export function listSeenRows(
       ? (mark.until ?? Infinity) >= since
       : mark.time >= since && (filter === '' || mark.type === 'skipped'),
   );
+  const isCut = marks.some((mark) => mark.type === 'gap' && mark.reason === 'dropped');
   const timeline = [...kept, ...marks]
     .filter((event) => !isNote(event))
     .sort((a, b) => a.time - b.time || a.id - b.id);
   return [
-    ...foldBusySources(groupFeedEvents(timeline).map(toRow).reverse(), events),
+    ...foldBusySources(groupFeedEvents(timeline).map(toRow).reverse(), events, isCut),
     ...marks
       .filter(isNote)
       .slice(-MAX_ROWS)
@@ -113,8 +114,13 @@ function sourcePathOf({ type, path }: FeedEvent): string {
  * Nests each busy source's earlier rows under one row, so that they can't bury a rare departure.
  * @param rows newest first
  * @param events also those that have no row
+ * @param isCut whether events were dropped, so that each count is only a minimum
  */
-function foldBusySources(rows: readonly SeenRow[], events: readonly FeedEvent[]): SeenRow[] {
+function foldBusySources(
+  rows: readonly SeenRow[],
+  events: readonly FeedEvent[],
+  isCut: boolean,
+): SeenRow[] {
   const writes = groupBy(
     events.filter(({ type }) => type === 'dataChanged'),
     ({ path }) => path,
@@ -136,9 +142,15 @@ function foldBusySources(rows: readonly SeenRow[], events: readonly FeedEvent[])
     const isOneZnode = below.every(({ event }) => event.path === newest.event.path);
     const place = isOneZnode ? newest.event.path : sourcePathOf(newest.event);
     const path = displayName(maskUrlNames(place), MAX_PATH_LENGTH);
-    const text = l10n.t('{0}: {1} earlier changes', path, formatCount(below.length));
+    const text = describeFold(newest.event, path, formatCount(below.length) + (isCut ? '+' : ''));
     for (const row of below) replacements.set(row, []);
     replacements.set(newest, [{ ...newest, id: `fold-${source}`, text, below, isFold: true }]);
   }
   return rows.flatMap((row) => replacements.get(row) ?? row);
+}
+
+function describeFold({ type }: FeedEvent, path: string, count: string): string {
+  if (type === 'created') return l10n.t('{0}: {1} created earlier', path, count);
+  if (type === 'deleted') return l10n.t('{0}: {1} deleted earlier', path, count);
+  return l10n.t('{0}: {1} earlier changes', path, count);
 }

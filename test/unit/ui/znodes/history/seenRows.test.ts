@@ -30,7 +30,12 @@ it('folds busy sources under rows with stable IDs', () => {
   const rows = list([{ type: 'deleted', path: '/services/a' }, ...churn(1000)]);
   expect(rows.findIndex(({ text }) => text === '/services/a deleted')).toBe(9);
   const folds = rows.filter(({ isFold }) => isFold);
-  expect(folds.at(-1)).toMatchObject({ text: '/app: 238 earlier changes', below: { length: 238 } });
+  expect(folds.at(-1)).toMatchObject({
+    text: '/app: 238+ earlier changes',
+    below: { length: 238 },
+  });
+  expect(folds[0]?.text).toMatch(/^\/queue: \d+\+ deleted earlier$/);
+  expect(folds[1]?.text).toMatch(/^\/queue: \d+\+ created earlier$/);
   expect(list(churn(1001)).filter(({ isFold }) => isFold)).toMatchObject(
     folds.map(({ id }) => ({ id })),
   );
