@@ -139,7 +139,7 @@ test('warns that a copy stays open below a protected parent', async () => {
 
 describe('a single create', () => {
   async function create(name: string, ...more: Answer[]): Promise<ScriptedUser> {
-    const ui = new ScriptedUser({ type: name }, ...more);
+    const ui = new ScriptedUser({ type: name }, 'accept', ...more);
     const sources = {
       readFile: () => Promise.reject(new Error('unused')),
       readClipboard: () => Promise.resolve(''),

@@ -115,11 +115,12 @@ async function undoLast(session: Session) {
   return { plan, outcome };
 }
 
-/** Types a name, gives these answers in the options, and accepts the name. */
+/** Types a name, gives these answers in the options, and accepts the name and no value. */
 const withOptions = (name: string, ...answers: Answer[]): Answer[] => [
   { button: name },
   ...answers,
   { pick: 'Done' },
+  'accept',
   'accept',
 ];
 const entries = (list: readonly AclEntry[]): string[] => list.map(formatAclEntry);
@@ -161,17 +162,16 @@ describe('creating a znode', () => {
 
   test('confirms missing parents, and creates and undoes them together with the znode', async () => {
     const session = await open();
-    const type = { pick: 'Enter text' };
     const user = new ScriptedUser(
       ...[
-        { type: '/x', refused: /two slashes/ },
+        { type: 'a//x', refused: /two slashes/ },
         { type: 'a/../b', refused: /does not allow/ },
       ],
       ...[
         { type: 'a\u0007', refused: /U\+0007/ },
         { type: '', refused: /Enter a name/ },
       ],
-      ...withOptions('p/q/r', { pick: 'Data' }, type, { type: '"grüße"' }),
+      ...[{ type: 'p/q/r' }, { type: '"grüße"' }],
       'yes',
     );
     await create(at(session, '/'), user);
@@ -183,12 +183,39 @@ describe('creating a znode', () => {
     expect(await session.client.exists(path('/p'))).toBeUndefined();
   });
 
-  test('asks only for the name, and opens the empty znode', async () => {
+  test.each<[string, Answer[]]>([
+    ['', [{ type: 'plain' }, 'accept']],
+    ['30', [{ type: 'plain' }, { type: '30' }]],
+    ['after Back', [{ type: 'typo' }, 'back', { type: 'plain' }, { type: 'after Back' }]],
+    ['kept', [{ type: 'taken' }, { type: 'kept' }, { type: 'plain' }, 'accept']],
+    [
+      'from the clipboard',
+      [
+        { button: 'plain' },
+        { pick: 'Data' },
+        { pick: 'From the clipboard' },
+        { pick: 'Done' },
+        'accept',
+      ],
+    ],
+  ])('opens a znode whose first version already has the value “%s”', async (value, answers) => {
     const session = await open();
-    await create(at(session, '/'), new ScriptedUser({ type: 'plain' }));
+    await session.writer.create(path('/taken'), bytes(''), { mode: 'ephemeral' });
+    await create(at(session, '/'), new ScriptedUser(...answers));
     expect(shown).toEqual(['/plain']);
-    expect(await session.client.exists(path('/plain'))).toMatchObject({ dataLength: 0 });
+    const { data, stat } = await session.client.getData(path('/plain'));
+    expect([text(data), stat.version]).toEqual([value, 0]);
+    await session.writer.delete(path('/taken'), -1);
     await undoLast(session);
+  });
+
+  test('takes a full path below the parent', async () => {
+    const session = await open();
+    await create(at(session, '/'), new ScriptedUser({ type: '/full' }, 'accept'));
+    const elsewhere = { type: '/fuller/a', refused: /a path below \/full\./ };
+    await create(at(session, '/full'), new ScriptedUser(elsewhere, { type: '/full/a' }, 'accept'));
+    expect((await session.client.getChildren(path('/full'))).names).toEqual(['a']);
+    for (const made of ['/full/a', '/full']) await session.writer.delete(path(made), -1);
   });
 
   test('discards a half-set option on Back', async () => {
@@ -196,17 +223,25 @@ describe('creating a znode', () => {
     const ttl: Answer[] = [{ pick: 'Type' }, { pick: 'With time to live (TTL)' }, 'back'];
     const user = new ScriptedUser({ button: 'n' }, ...ttl, { pick: 'Done' }, 'cancel');
     await expect(create(at(session, '/'), user)).rejects.toThrow('canceled');
-    expect(user.asked.at(-1)).toContain('Type: Persistent · ACL: Same as the parent · Data: Empty');
+    expect(user.asked.at(-1)).toContain(
+      'Type: Persistent · ACL: Same as the parent · Data: Ask in the next step',
+    );
   });
 
   test('accepts a name that already exists only for a sequential znode', async () => {
     const session = await open();
     await session.writer.create(path('/there'), bytes(''));
     const sequential = withOptions('there', { pick: 'Type' }, { pick: 'Persistent, sequential' });
-    const user = new ScriptedUser({ type: 'there' }, ...sequential);
+    const user = new ScriptedUser({ type: 'there' }, 'accept', ...sequential);
     await create(at(session, '/'), user);
     expect(user.notices[0]?.message).toMatch(/^there already exists/);
     expect(shown[0]).toMatch(/^\/there\d{10}$/);
+    await undoLast(session);
+    // A name that the tree shows is refused before the value is asked for.
+    session.model.hold(path('/'), 'children');
+    await session.model.children(path('/'));
+    const taken = { type: 'there', refused: /^there already exists/ };
+    await create(at(session, '/'), new ScriptedUser(taken, ...sequential));
     await undoLast(session);
     await session.writer.delete(path('/there'), -1);
   });
@@ -215,7 +250,7 @@ describe('creating a znode', () => {
     const session = await open();
     await session.writer.create(path('/e'), bytes(''), { mode: 'ephemeral' });
     await expect(create(at(session, '/e'), new ScriptedUser())).rejects.toThrow(/ephemeral/);
-    const user = new ScriptedUser({ type: 'e/below' }, 'cancel');
+    const user = new ScriptedUser({ type: 'e/below' }, 'accept', 'cancel');
     await expect(create(at(session, '/'), user)).rejects.toThrow('canceled');
     expect(user.notices[0]?.message).toBe(
       '/e is ephemeral, and ephemeral znodes cannot have children.',
@@ -229,7 +264,7 @@ describe('creating a znode', () => {
     const typed = { type: 'x'.repeat(1_100_000), refused: /1\.05 MiB.*maxBuffer/ };
     const user = new ScriptedUser(
       ...[{ button: 'large' }, { pick: 'Data' }, { pick: 'From a file…' }, { file }],
-      ...[{ pick: 'Enter text' }, typed, 'cancel' as const],
+      ...([{ pick: 'Ask in the next step' }, { pick: 'Done' }, 'accept', typed, 'cancel'] as const),
     );
     await expect(create(at(session, '/'), user)).rejects.toThrow('canceled');
     expect(user.notices).toHaveLength(1);
@@ -253,7 +288,7 @@ describe('creating a znode', () => {
     const others = { scheme: 'world', id: 'anyone', permissions: PERMISSIONS.read };
     await bob.writer.create(path('/bobs'), bytes(''), { acl: [entry, others] });
     const eve = await open('eve:e');
-    const user = new ScriptedUser({ type: 'x' });
+    const user = new ScriptedUser({ type: 'x' }, 'accept');
     const error = await errorOf(create(at(eve, '/bobs'), user));
     expect(String(error)).toMatch(/CREATE permission on \/bobs.*digest:eve.*granted to digest:bob/);
     await bob.writer.delete(path('/bobs'), -1);
@@ -559,7 +594,7 @@ describe('quotas', () => {
       { pick: 'Save' },
     );
     expect((await session.client.getQuota(path('/q')))?.limits).toEqual({ countHardLimit: 2 });
-    const user = new ScriptedUser({ type: 'b' });
+    const user = new ScriptedUser({ type: 'b' }, 'accept');
     await expect(create(at(session, '/q'), user)).rejects.toThrow(
       /quota on a parent has been reached/,
     );

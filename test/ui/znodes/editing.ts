@@ -261,6 +261,8 @@ export const editing = (scene: () => Scene) =>
       await quickInput.pick('Done');
       await expect.poll(() => quickInput.value()).toBe('fresh');
       await quickInput.accept();
+      await quickInput.title('New Znode in /del/leaf (2/2)');
+      await quickInput.accept();
       await workbench.editor('fresh').waitFor();
       await page.locator('.editor-group-container.active .monaco-editor.focused').waitFor();
       await page.keyboard.type('pg1');

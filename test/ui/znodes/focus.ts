@@ -101,6 +101,11 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
       await before?.();
       await workbench.quickInput.accept();
     };
+    const create = async (before?: typeof hold): Promise<void> => {
+      await menu('New Znode…');
+      await answer('New Znode', 'fresh');
+      await answer('(2/2)', '', before);
+    };
     const confirmHeld = async (label: string): Promise<void> => {
       const question = await Dialog.find(workbench.page);
       await hold();
@@ -193,7 +198,7 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
       { name: 'create', start: menuHeld('New Znode…'), ...asks('New Znode') },
       {
         name: 'named create',
-        start: () => menu('New Znode…').then(() => answer('New Znode', 'fresh', hold)),
+        start: () => create(hold),
         ...opens(tab('fresh')),
       },
       {
@@ -233,8 +238,7 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
       {
         name: 'undo',
         start: async () => {
-          await menu('New Znode…');
-          await answer('New Znode', 'fresh');
+          await create();
           await workbench.editor('fresh').waitFor();
           await runHeld('Undo Last Change')();
         },
@@ -494,6 +498,23 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
       await workbench.page.keyboard.type('\n git log\n --oneline\n ', { delay: 50 });
       await inBox('Clear the text').waitFor();
       expect(await readValue()).toBe('timeout=30');
+    });
+
+    it('saves a corrected text although the question about its typo was never answered', async () => {
+      const { keyboard } = workbench.page;
+      const reminder = workbench.page.locator('.statusbar-item', { hasText: WAITING });
+      await prepare();
+      await scene().kazoo.set(`${folder()}/cfg`, '{\n"timeout": 30}');
+      await openValue();
+      await workbench.type('x', 'Control+End');
+      await workbench.tab('cfg').and(workbench.page.locator('.dirty')).waitFor();
+      await hold();
+      await keyboard.press('Control+S');
+      await release({ notice: WAITING });
+      await reminder.waitFor();
+      for (const key of ['Backspace', 'ArrowLeft', '0', 'Control+S']) await keyboard.press(key);
+      await expect.poll(readValue).toBe('{\n"timeout": 300}');
+      await reminder.waitFor({ state: 'detached' });
     });
 
     it('selects the row of a znode that it goes to', async () => {

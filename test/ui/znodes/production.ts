@@ -55,13 +55,19 @@ export const production = (scene: () => Scene, twin: () => Scene) =>
       await expect.poll(() => quickInput.message()).toContain('ZooKeeper does not allow');
       await quickInput.fill('nested/child');
       await quickInput.accept();
+      await quickInput.title('New Znode in /shop (2/2)');
+      await quickInput.fill('30');
+      await quickInput.accept();
       const dialog = await Dialog.find(page);
       const text = await dialog.text();
       expect(text).toContain('Prod (production): Create /shop/nested/child?');
       expect(text).toContain('/shop/nested');
       await page.keyboard.press('Enter');
       await workbench.sideBar.rowByPath('Prod', 'shop', 'nested', 'child');
-      expect(await client.exists('/shop/nested/child' as ZPath)).toMatchObject({ dataLength: 0 });
+      expect(await client.exists('/shop/nested/child' as ZPath)).toMatchObject({
+        dataLength: 2,
+        version: 0,
+      });
       await workbench.editor('child').waitFor();
     });
 

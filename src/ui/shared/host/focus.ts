@@ -85,7 +85,9 @@ export function askInDialog<T extends vscode.MessageItem>(
     const message = summary
       ? l10n.t('{0}. Press Enter to review', summary)
       : l10n.t('Press Enter to review');
-    await (box?.waitForEnter(message, title, DIALOG_PAUSE_MS) ?? waitForButton(title));
+    // A dialog without buttons reports what has happened, which stays true.
+    const outdated = buttons.length > 0 ? currentTurn().outdated.signal : undefined;
+    await (box?.waitForEnter(message, title, DIALOG_PAUSE_MS) ?? waitForButton(title, outdated));
   };
   return askAfter(wait(), () =>
     vscode.window.showWarningMessage(title, { modal: true, detail }, ...buttons),
@@ -105,15 +107,26 @@ async function askAfter<T>(wait: Promise<void>, ask: () => Thenable<T>): Promise
   return answer;
 }
 
-async function waitForButton(title: string): Promise<void> {
+async function waitForButton(title: string, outdated?: AbortSignal): Promise<void> {
+  if (outdated?.aborted) throw new Canceled();
   const message = plainText(l10n.t('Waiting for your answer: {0}', title));
-  const chosen = vscode.window.showWarningMessage(message, l10n.t('Answer…'));
+  const isChosen = new Promise<boolean>((resolve, reject) => {
+    outdated?.addEventListener('abort', () => resolve(false));
+    vscode.window.showWarningMessage(message, l10n.t('Answer…')).then((button) => {
+      resolve(button !== undefined);
+      // An extension can't close its notification.
+      if (button && outdated?.aborted)
+        void vscode.window.showInformationMessage(
+          l10n.t('That question was about an earlier text.'),
+        );
+    }, reject);
+  });
   // The notification soon retreats behind the bell.
   const reminder = vscode.window.createStatusBarItem();
   reminder.text = `$(bell-dot) ${message}`;
   reminder.command = 'notifications.showList';
   reminder.show();
-  if (!(await Promise.resolve(chosen).finally(() => reminder.dispose()))) throw new Canceled();
+  if (!(await isChosen.finally(() => reminder.dispose()))) throw new Canceled();
   currentTurn().renew();
 }
 

@@ -21,6 +21,8 @@ export class Turn {
   mayShowBox = true;
   /** The number of running tasks: the command, and the commands that it has called. */
   depth = 0;
+  /** Aborted once a dialog that hasn't opened yet would be about an outdated text. */
+  readonly outdated = new AbortController();
 
   constructor(private actedAt = performance.now()) {}
 

@@ -53,6 +53,11 @@ export interface SaverContext extends SaveContext {
 /** Runs the checks between *Save* and the write, so that only intended changes reach a znode. */
 export class DocumentSaver extends DisposableOwner {
   private readonly announced = new Map<string, AnnouncedSave>();
+  /**
+   * The turn of each document's latest save, until the next edit withdraws its waiting question.
+   * VS Code would queue further saves behind it, and then write whatever the editor holds.
+   */
+  private readonly attempts = new Map<string, Turn>();
   private readonly recent = new Map<string, RecentTexts>();
   /** Documents that we wrote, but whose save VS Code hasn't completed yet. */
   private readonly written = new Set<string>();
@@ -86,9 +91,11 @@ export class DocumentSaver extends DisposableOwner {
       }),
     );
     this.store.add(
-      workspace.onDidChangeTextDocument(({ document, reason }) => {
+      workspace.onDidChangeTextDocument(({ document, reason, contentChanges }) => {
         follow(document);
-        if (reason !== undefined) this.recent.get(document.uri.toString())?.onUndo();
+        const key = document.uri.toString();
+        if (reason !== undefined) this.recent.get(key)?.onUndo();
+        if (contentChanges.length > 0) this.withdrawQuestion(key);
       }),
     );
     this.store.add(
@@ -97,6 +104,7 @@ export class DocumentSaver extends DisposableOwner {
         this.recent.delete(uri.toString());
         this.announced.delete(uri.toString()); // VS Code abandoned the save
         this.written.delete(uri.toString());
+        this.withdrawQuestion(uri.toString());
       }),
     );
     workspace.textDocuments.forEach(follow);
@@ -114,6 +122,7 @@ export class DocumentSaver extends DisposableOwner {
     const announced = this.announced.get(key);
     if (!announced || announced.isAttempted) return;
     announced.isAttempted = true;
+    this.attempts.set(key, announced.turn);
     this.recent.get(key)?.onAttempt(announced.text);
   }
 
@@ -179,6 +188,11 @@ export class DocumentSaver extends DisposableOwner {
     if (outcome.kind === 'merge') this.later(() => this.context.merge(address, outcome.present));
     if (outcome.kind === 'revert') this.later(() => revertDocument(uri));
     throw vscode.FileSystemError.Unavailable(outcome.reason);
+  }
+
+  private withdrawQuestion(key: string): void {
+    this.attempts.get(key)?.outdated.abort();
+    this.attempts.delete(key);
   }
 
   private follow(document: vscode.TextDocument): void {

@@ -46,7 +46,7 @@ interface CreateContext extends ChangeServices {
   readonly show: (connectionId: string, path: ZPath) => Promise<void>;
 }
 
-type DataChoice = 'none' | 'typed' | 'file' | 'clipboard' | 'editor';
+type DataChoice = 'typed' | 'file' | 'clipboard' | 'editor';
 type AclChoice = 'open' | 'creator' | 'parent' | 'custom';
 
 /** The name and options of the znode to create. */
@@ -89,11 +89,9 @@ export function isSequential(mode: CreateMode): boolean {
   return mode.includes('Sequential');
 }
 
-const NO_DATA = new Uint8Array(0);
-
 /**
- * Asks for a name, creates the child znode and opens it. By default it is persistent, empty and has
- * its parent's ACL; a button in the input box leads to these options.
+ * Asks for a name and a value, creates the child znode and opens it. By default it is persistent and
+ * has its parent's ACL; a button in the first input box leads to these options.
  * @throws `Canceled` if the user dismisses a prompt
  */
 export async function createChild(parent: ZnodeContext, context: CreateContext): Promise<void> {
@@ -120,8 +118,8 @@ function newDraft(): NewZnodeDraft {
     ttl: '',
     typed: '',
     aclText: '',
-    dataChoice: 'none',
-    data: NO_DATA,
+    dataChoice: 'typed',
+    data: new Uint8Array(0),
     aclChoice: 'parent',
     acl: undefined,
   };
@@ -137,25 +135,51 @@ async function askNameAndOptions(creation: Creation): Promise<Review<CreateOutco
       l10n.t('{0}: {1}', item.label, item.description ?? ''),
     );
     try {
-      draft.name = await ui.input({
+      const typed = await ui.input({
         title: formatCreateTitle(creation),
         prompt: options.join(' · '),
         placeholder: l10n.t('Name. Use / to create missing parents too.'),
         value: draft.name,
-        validate: (text) => validateZnodeName(text, parent.path),
+        validate: (text) => validateName(toName(text, parent.path), creation),
         button: { icon: 'gear', tooltip: l10n.t('Options: Type, ACL and Data') },
       });
+      draft.name = toName(typed, parent.path);
     } catch (error) {
       if (!(error instanceof ButtonPressed)) throw error;
       draft.name = error.text;
       await editOptions(creation);
       continue;
     }
+    // A watching application would apply an empty value before the user could save the real one.
+    if (draft.dataChoice === 'typed' && !(await editDraft(draft, () => askTyped(creation))))
+      continue;
     const checked = await check(creation);
     if (typeof checked !== 'string') return checked;
     ui.notify({ severity: 'error', message: checked });
   }
 }
+
+/** Users of `zkCli.sh` type the full path. */
+function toName(text: string, parent: ZPath): string {
+  const prefix = parent === ROOT ? ROOT : `${parent}/`;
+  return text.startsWith(prefix) ? text.slice(prefix.length) : text;
+}
+
+/** Uses only what the tree already shows, so that typing never waits for the server. */
+function validateName(
+  name: string,
+  { parent: { session, path }, draft }: Creation,
+): string | undefined {
+  if (name.startsWith('/')) return l10n.t('Enter a name, or a path below {0}.', displayName(path));
+  const isTaken = !isSequential(draft.mode) && session.model.peekChildren(path)?.includes(name);
+  return isTaken ? describeTaken(name) : validateZnodeName(name, path);
+}
+
+const describeTaken = (name: string): string =>
+  l10n.t(
+    '{0} already exists. Choose another name, or a sequential type in the options.',
+    displayName(name),
+  );
 
 /** Returns the review, or a problem that another name or option can solve. */
 async function check(creation: Creation): Promise<Review<CreateOutcome> | string> {
@@ -169,10 +193,7 @@ async function check(creation: Creation): Promise<Review<CreateOutcome> | string
       );
     }
     if (creates.length + refused.length > 0) return review;
-    return l10n.t(
-      '{0} already exists. Choose another name, or a sequential type in the options.',
-      displayName(creation.draft.name),
-    );
+    return describeTaken(creation.draft.name);
   } catch (error) {
     if (error instanceof UserError) return error.message;
     throw error;
@@ -195,7 +216,7 @@ async function editOptions(creation: Creation): Promise<void> {
 }
 
 function optionItems({ draft }: Creation): PickItem<AskOption>[] {
-  const { mode, ttl, aclChoice, aclText, data } = draft;
+  const { mode, ttl, aclChoice, aclText, dataChoice, data } = draft;
   const type = modeItems().find(({ value }) => value === mode)?.label ?? mode;
   const acl = aclItems().find(({ value }) => value === aclChoice)?.label ?? aclChoice;
   return [
@@ -213,7 +234,7 @@ function optionItems({ draft }: Creation): PickItem<AskOption>[] {
     },
     {
       label: l10n.t('Data'),
-      description: data.length > 0 ? bytes(data.length) : l10n.t('Empty'),
+      description: dataChoice === 'typed' ? l10n.t('Ask in the next step') : bytes(data.length),
       icon: 'file',
       value: askData,
     },
@@ -314,7 +335,7 @@ function explain(error: ZkError, { flow, draft }: Creation, top: ZPath): string 
   }
 }
 
-/** An option's prompt counts as a second step, which gives it a Back button. */
+/** The prompt for the value or an option counts as a second step, which gives it a Back button. */
 const optionHeader = (creation: Creation): PromptHeader => ({
   title: formatCreateTitle(creation),
   step: 2,
@@ -349,8 +370,7 @@ async function askData(creation: Creation): Promise<void> {
   const { ui, draft, sources } = creation;
   const editor = sources.activeEditor();
   const items: PickItem<DataChoice>[] = [
-    { label: l10n.t('No data'), value: 'none' },
-    { label: l10n.t('Enter text'), value: 'typed' },
+    { label: l10n.t('Ask in the next step'), value: 'typed' },
     { label: l10n.t('From a file…'), value: 'file' },
     { label: l10n.t('From the clipboard'), value: 'clipboard' },
   ];
@@ -364,12 +384,7 @@ async function askData(creation: Creation): Promise<void> {
       placeholder: l10n.t('Choose the data of the znode'),
       active: draft.dataChoice,
       items,
-      typed: (text) => {
-        draft.typed = text;
-        return 'typed';
-      },
     });
-    if (draft.dataChoice === 'typed') return askTyped(creation);
     const problem = await loadData(creation, editor?.text ?? '');
     if (problem === undefined) return;
     if (problem !== '') ui.notify({ severity: 'error', message: problem });
@@ -383,9 +398,7 @@ async function askData(creation: Creation): Promise<void> {
 async function loadData(creation: Creation, editorText: string): Promise<string | undefined> {
   const { ui, draft, sources } = creation;
   switch (draft.dataChoice) {
-    case 'none':
     case 'typed':
-      draft.data = NO_DATA;
       return undefined;
     case 'editor':
       draft.data = Buffer.from(editorText, 'utf8');
@@ -412,6 +425,7 @@ async function askTyped(creation: Creation): Promise<void> {
   draft.typed = await ui.input({
     ...optionHeader(creation),
     prompt: l10n.t('Stored as typed, in UTF-8. Quotes are part of the value.'),
+    placeholder: l10n.t('Value, on one line (optional)'),
     value: draft.typed,
     validate: (text) => {
       draft.data = Buffer.from(text, 'utf8');

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { silentLogger } from '../../../../../src/base/logger';
 import type { ZPath } from '../../../../../src/domain/znodes/path';
 import { planDelete } from '../../../../../src/services/znodes/changes/plans/deletePlan';
@@ -18,6 +18,7 @@ import type { ZkClient } from '../../../../../src/zk/api/client';
 import { ZkError } from '../../../../../src/zk/api/errors';
 import { RateLimiter } from '../../../../../src/zk/api/rateLimiter';
 import { Writer } from '../../../../../src/zk/api/writer';
+import { ZnodeCache } from '../../../../../src/zk/cache/znodeCache';
 import type { Session } from '../../../../../src/zk/sessions';
 import { EditClient } from '../../../../fakes/editClient';
 import { journaledSave } from '../../../../fakes/journaledSave';
@@ -452,7 +453,7 @@ describe('the delete command', () => {
   });
 
   it('undoes a create after a later save has been undone', async () => {
-    const all = as({ type: 'new' }, { press: 'Undo' }, 'yes');
+    const all = as({ type: 'new' }, 'accept', { press: 'Undo' }, 'yes');
     const session = all.sessions.get('dev');
     if (!session) throw new Error('no session');
     const sources = {
@@ -461,7 +462,12 @@ describe('the delete command', () => {
       activeEditor: () => undefined,
     };
     const show = () => Promise.resolve();
-    await createChild({ session, path: path('/'), target }, { ...all, sources, show });
+    const model = new ZnodeCache(client, silentLogger);
+    onTestFinished(() => model.dispose());
+    await createChild(
+      { session: { ...session, model }, path: path('/'), target },
+      { ...all, sources, show },
+    );
     await journaledSave(client, all.undo, path('/new'), 'typed');
     await undoLastChange(all);
     await undoLastChange(all);
