@@ -114,7 +114,12 @@ function describeLoad(snapshot: RingSnapshot, parts: Distribution, top?: ServerS
   const gets = l10n.t('{0} gets {1}', top.name, describeShare(parts, top.after));
   const ratio = formatRatio(top.ratio);
   if (parts.all.every((it) => it.fair === 0 || formatRatio(it.ratio) === formatRatio(1)))
-    return [l10n.t('Each server gets its fair share'), gets];
+    return [
+      top.server.shard
+        ? l10n.t('The shards split the keys evenly')
+        : l10n.t('Each server gets its fair share'),
+      gets,
+    ];
   if (top.level !== 'over')
     return [l10n.t('No server gets much more than its share'), describeServer(parts, top)];
   const { weight } = top.server.after ?? top.server;

@@ -41,6 +41,11 @@ export function RingPage() {
         }
         detail={<PlacementLine />}
       >
+        {snapshot.canConnect && (
+          <Button class="primary" onClick={() => post({ type: 'connect' })}>
+            {l10n.t('Connect')}
+          </Button>
+        )}
         <Button id="export" onClick={() => post({ type: 'export' })}>
           {l10n.t('Export…')}
         </Button>

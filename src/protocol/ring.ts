@@ -131,6 +131,7 @@ export interface RingSnapshot {
   readonly canKeepWhatIf: boolean;
   /** Explains why the data is missing or stale. The last valid chart stays visible below it. */
   readonly message: string;
+  readonly canConnect: boolean;
   readonly kind: MembershipKind;
   /** Empty when the servers aren't the children of a znode. */
   readonly kinds: readonly { readonly id: MembershipKind; readonly label: string }[];
@@ -231,6 +232,7 @@ export type ToRingPage =
 
 export type FromRingPage =
   | { readonly type: 'ready' }
+  | { readonly type: 'connect' }
   | { readonly type: 'setFormat'; readonly kind: string }
   | { readonly type: 'setConsumer'; readonly consumer: ConsumerSettings }
   | { readonly type: 'preset'; readonly id: string }

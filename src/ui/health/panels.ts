@@ -27,7 +27,7 @@ import type { EnsembleSampler } from '../../services/health/monitor/sampler';
 import type { EnsembleSamplers } from '../../services/health/monitor/samplers';
 import { ClientReader } from '../../services/operations/balance/clientReader';
 import { RateLimiter } from '../../zk/api/rateLimiter';
-import { Commands, HEALTH_VIEW, PlanCommands } from '../shared/host/contributions';
+import { Commands, HEALTH_VIEW, PlanCommands, SANDBOX_ID } from '../shared/host/contributions';
 import { askFileToSave } from '../shared/host/focus';
 import { readSmallFile } from '../shared/host/readSmallFile';
 import { saveFile } from '../shared/host/saveFile';
@@ -201,7 +201,9 @@ export class HealthPanels {
 
   private getConnectionState(connectionId: string): HealthStatus['connection'] {
     const profile = this.services.connections.find(connectionId);
-    if (!this.services.sessions.get(connectionId)) return profile ? 'closed' : 'removed';
+    // The sandbox has a profile only while it runs, and connecting starts it.
+    const canConnect = profile !== undefined || connectionId === SANDBOX_ID;
+    if (!this.services.sessions.get(connectionId)) return canConnect ? 'closed' : 'removed';
     return profile?.origin === 'dataFolder' ? 'past' : 'live';
   }
 
@@ -303,7 +305,11 @@ function parseConnectionId(saved: unknown): string | undefined {
  * Prompts for a workspace plan to compare with. Returns undefined if the user selects "No plan".
  */
 async function choosePlanToCompare(ui: Prompter, current: string): Promise<vscode.Uri | undefined> {
-  const plans = await findPlans();
+  const plans = await findPlans().catch((error: unknown) => {
+    // "No plan" must stay available after the last plan is deleted or discarded.
+    if (current === '' || !(error instanceof UserError)) throw error;
+    return [];
+  });
   return ui.pick<vscode.Uri | undefined>({
     title: l10n.t('Compare with Plan'),
     placeholder: l10n.t('Choose the plan to check the ensemble against'),

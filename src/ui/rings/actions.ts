@@ -7,6 +7,7 @@ import { encodeUtf8 } from '../../domain/common/textCoding';
 import { checkImage } from '../../domain/rings/image';
 import { RING_FILE_EXTENSION, withFiles, writeRingFile } from '../../domain/rings/ringFile';
 import { reportError } from '../shared/host/commands';
+import { Commands } from '../shared/host/contributions';
 import { askFileToSave, showOrOffer } from '../shared/host/focus';
 import { saveFile } from '../shared/host/saveFile';
 import type { PickItem, Prompter } from '../shared/prompts/prompter';
@@ -48,6 +49,8 @@ export class RingActions {
     switch (action.type) {
       case 'chooseKeys':
         return this.chooseKeys(action.from, ring);
+      case 'connect':
+        return this.connect(ring);
       case 'editServers':
         return this.editServers(ring);
       case 'export':
@@ -55,6 +58,12 @@ export class RingActions {
       case 'image':
         return this.saveImage(action.format, action.bytes);
     }
+  }
+
+  private async connect({ choices: { members } }: RingController): Promise<void> {
+    if (!('path' in members)) return;
+    const connectionId = members.connection;
+    await vscode.commands.executeCommand(Commands.connectionConnect, { connectionId });
   }
 
   private async export(ring: RingController): Promise<void> {

@@ -137,6 +137,7 @@ export class RingController implements Disposable {
         this.typed = message.key;
         return this.postKeyTrace();
       case 'chooseKeys':
+      case 'connect':
       case 'editServers':
       case 'export':
       case 'image':

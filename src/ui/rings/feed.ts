@@ -12,6 +12,8 @@ export interface FeedState extends RingFacts {
   readonly kind: MembershipKind | undefined;
   /** Explains why the members are missing or stale. */
   readonly message: string;
+  /** Whether the ring's connection is closed, and can be opened. */
+  readonly canConnect?: boolean;
 }
 
 export const INITIAL_FEED_STATE: FeedState = {

@@ -88,6 +88,7 @@ export function buildSnapshot(state: SnapshotInput, context: SnapshotContext): R
     canKeepWhatIf: state.canKeepWhatIf,
     isListed: 'servers' in choices.members,
     message,
+    canConnect: feed.canConnect ?? false,
     ...formatChoice(state),
     state:
       ringState && result?.after ? withChangeCaveats(ringState, result.after, feed) : ringState,

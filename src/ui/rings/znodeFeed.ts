@@ -8,6 +8,7 @@ import { RingSource } from '../../services/rings/ringSource';
 import { ZkError } from '../../zk/api/errors';
 import { describeError } from '../../zk/api/errorText';
 import type { Session, Sessions } from '../../zk/sessions';
+import { SANDBOX_ID } from '../shared/host/contributions';
 import type { Services } from '../shared/services';
 import type { ConnectionLookup } from '../shared/znodes/target';
 import { INITIAL_FEED_STATE, type Feed, type FeedState } from './feed';
@@ -67,7 +68,8 @@ export class ZnodeFeed implements Feed {
     const { sessions, connections } = this.services;
     const { connection, path, consumer } = this.members;
     const session = sessions.get(connection);
-    const name = connections.find(connection)?.name ?? connection;
+    const profile = connections.find(connection);
+    const name = profile?.name ?? connection;
     if (session && session === this.session) {
       const { kind } = session.client.state;
       if (kind === 'connected') return this.readSoon();
@@ -79,7 +81,10 @@ export class ZnodeFeed implements Feed {
     this.session = session;
     this.source = session && new RingSource(session, path as ZPath, consumer);
     if (session?.client.state.kind === 'connected') return this.readSoon();
-    this.update({ message: l10n.t('Connect to {0} to see this ring live.', name) });
+    this.update({
+      message: l10n.t('Connect to {0} to see this ring live.', name),
+      canConnect: !session && (profile !== undefined || connection === SANDBOX_ID),
+    });
   }
 
   private readSoon(): void {
@@ -127,7 +132,7 @@ export class ZnodeFeed implements Feed {
   }
 
   private update(change: Partial<FeedState>): void {
-    this.state = { ...this.state, ...change };
+    this.state = { ...this.state, canConnect: false, ...change };
     this.onChange(this.state);
   }
 }

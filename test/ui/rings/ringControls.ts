@@ -53,6 +53,8 @@ export const ringControls = (scene: () => Scene) =>
       await createData(scene().kazoo);
       await workbench.closeEditors();
       await workbench.notifications.clear();
+      if (await workbench.page.locator('.part.panel').isVisible())
+        await workbench.run('View: Hide Panel');
       await workbench.sideBar.collapseAll();
       await connect(workbench);
       const row = await workbench.rowByPath('Local', 'caches');

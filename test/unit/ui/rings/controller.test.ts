@@ -251,9 +251,10 @@ describe('RingController', () => {
   it('waits for its connection, and keeps the ring visible after a disconnect', async () => {
     const { last, addresses, become } = await open(false);
     expect(last().message).toBe('Connect to Local to see this ring live.');
+    expect(last().canConnect).toBe(true);
     become(true);
     await until(() => expect(addresses()).toHaveLength(2));
-    expect(last().message).toBe('');
+    expect(last()).toMatchObject({ message: '', canConnect: false });
     become(false);
     expect(last().message).toContain('Connect to Local');
     expect(addresses()).toHaveLength(2);
