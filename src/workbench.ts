@@ -171,7 +171,7 @@ function createServices(context: vscode.ExtensionContext): Services {
     bookmarks: own(new BookmarkStore(context.globalState)),
     findings: own(new LiveFindings()),
     rollouts,
-    plans: own(new EnsemblePlans(context.workspaceState)),
+    plans: own(new EnsemblePlans(context.workspaceState, connections)),
     treeSelection,
     selection: new ZnodeSelection({
       sessions,

@@ -14,7 +14,10 @@ export class EnsemblePlans implements Disposable {
   /** Fires with the connection's ID. */
   readonly onDidChange = this.changed.event;
 
-  constructor(private readonly memento: Memento) {}
+  constructor(
+    private readonly memento: Memento,
+    private readonly connections: { readonly profiles: readonly { readonly id: string }[] },
+  ) {}
 
   get(connectionId: string): string | undefined {
     const uri = this.memento.get(keyOf(connectionId));
@@ -24,6 +27,12 @@ export class EnsemblePlans implements Disposable {
   async set(connectionId: string, uri: string | undefined): Promise<void> {
     await this.memento.update(keyOf(connectionId), uri);
     this.changed.fire(connectionId);
+  }
+
+  /** Keeps a plan with its connections when its URI changes. */
+  async move(from: string, to: string): Promise<void> {
+    const users = this.connections.profiles.filter(({ id }) => this.get(id) === from);
+    await Promise.all(users.map(({ id }) => this.set(id, to)));
   }
 
   dispose(): void {

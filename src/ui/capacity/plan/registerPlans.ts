@@ -15,6 +15,13 @@ export function registerPlans(services: Services): Disposable {
     },
   };
   store.add(vscode.window.registerCustomEditorProvider(PLAN_EDITOR, editor));
+  store.add(
+    // Saving an untitled plan closes it, and creates a file with the same path.
+    vscode.workspace.onDidCloseTextDocument(({ uri, isUntitled, isClosed }) => {
+      if (isUntitled && isClosed)
+        void services.plans.move(uri.toString(), vscode.Uri.file(uri.path).toString());
+    }),
+  );
   const commands = registerCommands(services.log, {
     [PlanCommands.new]: async (kind) =>
       kind === 'sample'

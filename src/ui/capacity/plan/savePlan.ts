@@ -46,7 +46,7 @@ export async function savePlan(services: Services, connectionId: string): Promis
   );
   const path = await findFreePlanPath(folder, nameFrom(connectionId));
   const { uri, isUntitled } = await folder.write(path, text);
-  // An untitled plan loses its URI when it is saved.
+  // An untitled plan may be discarded, so it must not replace the connection's plan.
   if (!isUntitled) await plans.set(connectionId, uri.toString());
   await showPlan(uri);
 }

@@ -36,7 +36,8 @@ function describeLoad({ computed: { load } }: PlanFacts): string {
     Watches: load.watches,
     'Reads per second': load.reads,
     'Writes per second': load.writes,
-  }).map(([label, value]) => `${label}: ${short(value)}.`);
+    'Requests when all clients restart': load.burstReads + load.burstWrites,
+  }).flatMap(([label, value]) => (value > 0 ? `${label}: ${short(value)}.` : []));
   return `**Today’s peak load on ZooKeeper.** ${amounts.join(' ')}`;
 }
 

@@ -58,9 +58,16 @@ export function summary(
   const compose = options.containerText('compose', 'docker-compose.yml');
   const kubernetes = options.containerText('kubernetes', 'kubernetes.yml');
   const part = (lines: readonly string[]) => (lines.length > 0 ? ['', ...lines] : []);
+  // A window without a folder has no other way to the files.
+  const links = Object.entries({
+    'zoo.cfg': mergedCfg,
+    'java.env': targets.has('java') || existing.has('java.env'),
+    'docker-compose.yml': compose,
+    'kubernetes.yml': kubernetes,
+  }).flatMap(([path, isThere]) => (isThere ? `[${path}](${path})` : []));
   const parts = [
     ...part([
-      ...decisions(facts, options),
+      ...decisions(facts, options, links),
       ...(isIncomplete ? MERGE_FIRST : []),
       ...(list.isFixed ? section('The server list was not changed', FIXED) : []),
       ...(keepsLogsWithData(cfg) ? LOG_FOLDER : []),
@@ -99,7 +106,11 @@ export function summary(
   return generatedFile('PLAN.md', 'the plan, and notes in a file of your own', parts);
 }
 
-function decisions(facts: PlanFacts, { planFile, caveats }: SummaryOptions): string[] {
+function decisions(
+  facts: PlanFacts,
+  { planFile, caveats }: SummaryOptions,
+  links: readonly string[],
+): string[] {
   const { plan, input } = facts;
   const title = input.title === '' ? 'Capacity plan' : markdownText(input.title);
   const { headline, detail, cautions } = describeAnswer(facts);
@@ -110,6 +121,7 @@ function decisions(facts: PlanFacts, { planFile, caveats }: SummaryOptions): str
       .filter((line) => line !== '')
       .map(markdownText),
     ...caveats.flatMap((note) => ['', `**${markdownText(noteText(note))}**`]),
+    ...(links.length > 0 ? ['', `The settings are in ${links.join(', ')}.`] : []),
     '',
     ...purchaseRequest(facts),
     '',

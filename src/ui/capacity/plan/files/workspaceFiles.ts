@@ -44,16 +44,16 @@ export class WorkspaceFiles implements ConfigFolder, vscode.Disposable {
   }
 
   async read(paths: readonly string[]): Promise<Map<string, string>> {
-    const texts = new Map<string, string>();
     for (const path of paths) {
       this.readPaths.add(this.uriOf(path).path);
-      if (await this.escapesRoot(path)) {
-        throw new UserError(outsideText(path));
-      }
-      const text = await this.readText(path);
-      if (text !== undefined) texts.set(path, text);
+      if (await this.escapesRoot(path)) throw new UserError(outsideText(path));
     }
-    return texts;
+    // Each read takes round trips to the window, which may be busy or remote.
+    const entries = paths.map(async (path) => {
+      const text = await this.readText(path);
+      return text === undefined ? [] : [[path, text] as const];
+    });
+    return new Map((await Promise.all(entries)).flat());
   }
 
   async showChanges(changes: readonly FileChange[]): Promise<void> {

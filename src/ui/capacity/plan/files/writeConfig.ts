@@ -6,6 +6,7 @@ import { inEnglish } from '../../../../domain/common/language';
 import { isProblems } from '../../../../domain/common/problem';
 import { PLAN_EDITOR } from '../../../shared/host/contributions';
 import { askFileToSave, showOrOffer } from '../../../shared/host/focus';
+import { currentTurn } from '../../../shared/host/turn';
 import { openProgressBox } from '../../../shared/prompts/progressBox';
 import type { Services } from '../../../shared/services';
 import { choosePlan, findPlanUri } from '../../../shared/znodes/planUri';
@@ -16,8 +17,8 @@ import { WorkspaceFiles } from './workspaceFiles';
  * Runs *Write Config Files…* for the given plan, the active editor's plan, or a plan that the user
  * picks.
  */
-export async function writeConfig({ ui }: Pick<Services, 'ui'>, target: unknown) {
-  const uri = await saveIfUntitled(await choosePlan(target, ui));
+export async function writeConfig({ ui, plans }: Pick<Services, 'ui' | 'plans'>, target: unknown) {
+  const uri = await saveIfUntitled(await choosePlan(target, ui), plans);
   if (!uri) return;
   const document = await vscode.workspace.openTextDocument(uri);
   const facts = inEnglish(() => readPlanFacts(document.getText()));
@@ -35,7 +36,10 @@ export async function writeConfig({ ui }: Pick<Services, 'ui'>, target: unknown)
 }
 
 /** The files go beside the plan, so it needs a place first. Returns undefined if the user cancels. */
-async function saveIfUntitled(uri: vscode.Uri): Promise<vscode.Uri | undefined> {
+async function saveIfUntitled(
+  uri: vscode.Uri,
+  plans: Services['plans'],
+): Promise<vscode.Uri | undefined> {
   if (uri.scheme !== 'untitled') return uri;
   const { commands, workspace } = vscode;
   // In a remote window, `workspace.saveAs` finds no folders for an untitled custom editor.
@@ -47,6 +51,7 @@ async function saveIfUntitled(uri: vscode.Uri): Promise<vscode.Uri | undefined> 
   openProgressBox();
   const document = await workspace.openTextDocument(uri);
   await workspace.fs.writeFile(saved, new TextEncoder().encode(document.getText()));
+  await plans.move(uri.toString(), saved.toString());
   await showOrOffer(
     saved.fsPath,
     async () => {
@@ -56,6 +61,10 @@ async function saveIfUntitled(uri: vscode.Uri): Promise<vscode.Uri | undefined> 
         preview: false,
         preserveFocus: true,
       });
+      // Closing an editor has taken the keyboard from the box.
+      await commands.executeCommand('workbench.action.focusQuickOpen');
+      // The box has the keyboard again, so the time spent on the editors must not make a prompt late.
+      currentTurn().renew();
     },
     { keepsBox: true },
   );
