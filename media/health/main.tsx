@@ -42,7 +42,7 @@ interface PageState extends HealthState {
   readonly colors: Colors['saved'];
 }
 
-const { post, savedState, saveState, listen } = connectHost<
+const { post, savedState, saveState, scrollToTop, listen } = connectHost<
   FromHealthPage,
   ToHealthPage | BalanceUpdate | LimitsUpdate | SessionsUpdate,
   PageState
@@ -141,7 +141,7 @@ listen((received) => {
   }
   show();
   // A rollout's progress and its Stop button are at the top.
-  if (isRolling() && !wasRolling) window.scrollTo(0, 0);
+  if (isRolling() && !wasRolling) scrollToTop();
 });
 onThemeChange(show);
 window.addEventListener('focus', reportWatching);

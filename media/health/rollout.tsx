@@ -1,5 +1,4 @@
 import type { ComponentChildren } from 'preact';
-import { useEffect } from 'preact/hooks';
 import * as l10n from '../../src/base/l10n';
 import { sentences } from '../../src/domain/common/joinText';
 import type { RolloutRow } from '../../src/domain/operations/rollout/progress';
@@ -28,10 +27,6 @@ export function Rollout({
   const { ending, title, explanation, fraction, rows, laterSteps, instruction } = view;
   const { tone, evidence, followUp, lines } = view;
   const [lead, ...details] = [...explanation, ...(followUp ? [followUp.text] : [])];
-  // It appears at the top of a page that the user may have scrolled.
-  useEffect(() => {
-    window.scrollTo(0, 0);
-  }, []);
   return (
     <section class="rollout" data-ending={ending} aria-label={l10n.t('Progress')}>
       <Header tone={tone} title={title} detail={lead}>

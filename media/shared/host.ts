@@ -4,6 +4,8 @@ export interface ExtensionHost<FromPage, ToPage, State> {
   /** Returns the webview state that survives a window reload. */
   readonly savedState: () => State | undefined;
   readonly saveState: (state: State) => void;
+  /** Also applies to a page that is still restoring its scroll position. */
+  readonly scrollToTop: () => void;
   readonly listen: (receive: (message: ToPage) => void) => void;
 }
 
@@ -39,7 +41,7 @@ export function connectHost<FromPage, ToPage extends { readonly type: string }, 
   sections = saved.sections ?? {};
   const save = (state: unknown): void => api.setState({ ...(state as object), scrolled, sections });
   saveSections = () => save(api.getState());
-  restoreScroll(scrolled, (now) => {
+  const cancelRestore = restoreScroll(scrolled, (now) => {
     scrolled = now;
     save(api.getState());
   });
@@ -47,6 +49,11 @@ export function connectHost<FromPage, ToPage extends { readonly type: string }, 
     post: (message) => api.postMessage(message),
     savedState: () => api.getState() as State | undefined,
     saveState: save,
+    scrollToTop() {
+      cancelRestore();
+      scrolled = 0;
+      window.scrollTo(0, 0);
+    },
     listen(receive) {
       window.addEventListener('message', ({ data }: MessageEvent<ToPage | undefined>) => {
         if (data !== undefined && types.includes(data.type)) receive(data);
@@ -57,9 +64,9 @@ export function connectHost<FromPage, ToPage extends { readonly type: string }, 
 
 /**
  * Restores the scroll position once the page is tall enough. VS Code restores it on load, but the
- * page is still empty then.
+ * page is still empty then. Returns a function that cancels this.
  */
-function restoreScroll(position: number, save: (position: number) => void): void {
+function restoreScroll(position: number, save: (position: number) => void): () => void {
   const growing = new ResizeObserver(() => {
     const { scrollHeight, clientHeight } = document.documentElement;
     if (scrollHeight - clientHeight < position) return;
@@ -71,4 +78,5 @@ function restoreScroll(position: number, save: (position: number) => void): void
     growing.disconnect();
     save(Math.floor(window.scrollY));
   });
+  return () => growing.disconnect();
 }
