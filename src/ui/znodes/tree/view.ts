@@ -210,6 +210,9 @@ export class ConnectionsView extends DisposableOwner {
       // The user has collapsed its parent since.
       if (node?.kind === 'znode' && !this.provider.isOpen(node.parent)) return;
       if (node) await this.expand(node);
+      // The rest follows when the view is back.
+      if (node && !this.view.visible && !this.provider.isOpen(node))
+        return void this.expanded.delete(connectionId);
     }
   }
 
@@ -221,6 +224,8 @@ export class ConnectionsView extends DisposableOwner {
     });
     for (let attempt = 1; attempt <= MAX_REVEAL_ATTEMPTS && !past.isExpanded; attempt++) {
       await this.provider.refresher.whenFired(node);
+      // A reveal would reopen a view that the user has left since.
+      if (!this.view.visible && !mayTakeFocus()) break;
       await this.tryReveal(node, EXPAND);
       // An item that was open already fires no event. Another attempt would undo a later collapse.
       past.isExpanded ||= this.provider.isOpen(node);
