@@ -131,6 +131,12 @@ describe('the window of npm start', { tags: 'sample', timeout: 1_200_000 }, () =
           .press(isDeclined ? 'Escape' : 'Enter');
       else await (isDeclined ? quickInput.escape() : quickInput.accept());
     }
+    if (button.endsWith('Write Config Files…')) {
+      // After a slow write, it opens beside the plan, but the checks need a single visible page.
+      await workbench.page.locator('.tab', { hasText: 'PLAN.md' }).waitFor();
+      await workbench.run('View: Join All Editor Groups');
+      state = await look();
+    }
     const errors = await workbench.page.evaluate<string[]>('window.shownErrors.splice(0)');
     expect.soft([...new Set(errors), ...scriptErrors.splice(0)], button).toEqual([]);
     if (state.editor === 'text')

@@ -1,7 +1,7 @@
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import manifestTexts from '../../package.nls.json' with { type: 'json' };
 import { packProject } from '../../scripts/release/pack.mjs';
 import { unpackDataFolder } from '../tools/dataFolders';
@@ -30,13 +30,19 @@ describe('the installed extension with no folder and no connection', { tags: 'we
 
   describe.each(['oldest', 'newest'] as const)('in the %s VS Code', (version) => {
     let workbench: Workbench;
+    let home: string;
     const clicked = new Set<string>();
 
     beforeAll(async () => {
+      // Without a folder, plans are saved in the home folder.
+      home = await mkdtemp(join(tmpdir(), 'zkw-home-'));
       workbench = await openWorkbench({
         version,
         vsix,
-        start: (options) => startWorkbench({ ...options, workspace: '' }),
+        start: (options) => {
+          vi.stubEnv('HOME', home);
+          return startWorkbench({ ...options, workspace: '' }).finally(() => vi.unstubAllEnvs());
+        },
         settings: {
           ...PLAIN_EDITORS,
           // This is the desktop's form. Without it, a browser goes straight to GitHub.
@@ -48,7 +54,7 @@ describe('the installed extension with no folder and no connection', { tags: 'we
         hasWaitingUser: true,
       });
       await workbench.openContainer();
-      return () => workbench.close();
+      return () => workbench.close().finally(() => rm(home, { recursive: true }));
     }, 300_000);
     cleanUpAfterFailures(() => workbench);
 
@@ -97,11 +103,8 @@ describe('the installed extension with no folder and no connection', { tags: 'we
 
     it('opens the tour with the first sandbox, and keeps it when a znode opens', async () => {
       // A new window shows this page, which the tour has to replace.
-      // VS Code 1.100 ignores the request while it shows another walkthrough, such as its own.
-      if (version === 'newest') {
-        await workbench.run('Help: Welcome');
-        await tour().waitFor();
-      }
+      await workbench.run('Help: Welcome');
+      await tour().waitFor();
       await click('Start Sandbox');
       await step('Connect and browse').waitFor();
       await workbench.row('inventory-1').waitFor();
@@ -152,6 +155,12 @@ describe('the installed extension with no folder and no connection', { tags: 'we
       }
       await workbench.page.locator('.tab', { hasText: 'PLAN.md' }).waitFor();
       expect(await readdir(join(folder, 'own.zkconfig'))).toContain('zoo.cfg');
+      // After a slow write, it opens beside the plan.
+      await workbench.run('View: Join All Editor Groups');
+      await workbench.page.locator('.tab', { hasText: 'PLAN.md' }).click();
+      await expect.poll(() => workbench.page.locator('iframe.webview:visible').count()).toBe(1);
+      await workbench.webview().getByRole('link', { name: 'zoo.cfg' }).click();
+      await workbench.tab('zoo.cfg').waitFor();
       await workbench.closeEditors();
     });
 
@@ -172,6 +181,7 @@ describe('the installed extension with no folder and no connection', { tags: 'we
       await cancelPrompt('Add Connection');
       await follow('Connect and browse', 'Edit a Sample Config');
       await expect.poll(() => workbench.editorText()).toContain('"routes"');
+      await workbench.row('routes.json').waitFor();
       await closeEditor();
       await step('Connect and browse').getByRole('checkbox', { checked: true }).waitFor();
       await stopSandbox();
@@ -218,10 +228,74 @@ describe('the installed extension with no folder and no connection', { tags: 'we
       await stopSandbox();
     });
 
-    it('restarts the sandbox', async () => {
+    it('starts the sandbox again from its pages', async () => {
+      const connect = () =>
+        workbench.webview().getByRole('button', { name: 'Connect', exact: true });
+      for (const [title, link, live] of [
+        ['See where keys land', 'Show a Sample Hash Ring', () => heading('of the keys')],
+        [
+          'Find what is wrong',
+          'Show the Sandbox’s Health',
+          () => finding('clients-unbalanced').waitFor(),
+        ],
+      ] as const) {
+        await follow(title, link);
+        await live();
+        await stopSandbox();
+        await connect().click();
+        await connect().waitFor({ state: 'detached' });
+        await live();
+        await closeEditor();
+      }
+      await stopSandbox();
+    });
+
+    it('restarts the sandbox, and shows the progress on a page that was scrolled', async () => {
+      const page = () => workbench.webview().locator('html');
+      await follow('Find what is wrong', 'Show the Sandbox’s Health');
+      await finding('limit-approaching').waitFor();
+      await workbench.webview().locator('summary', { hasText: 'Charts' }).click();
+      await workbench.webview().locator('summary').last().click();
+      const scrolled = () => page().evaluate('scrollY');
+      await expect.poll(scrolled).toBeGreaterThan(0);
       await follow('Rebalance clients', 'rehearse a rolling restart');
       await (await Dialog.find(workbench.page)).press('Restart');
+      await workbench.webview().locator('.rollout').waitFor();
+      await workbench.screenshot('welcome-restart');
+      expect(await scrolled()).toBe(0);
       await heading('the restart is complete');
+      await workbench.closeEditors();
+      await stopSandbox();
+    });
+
+    it('keeps comparing Health with a new plan after it is saved, and can drop a deleted one', async () => {
+      const plan = workbench.tab('sample.zkplan.json');
+      const page = workbench.webview();
+      await click('Take the tour');
+      await click('Start Sandbox');
+      await workbench.row('inventory-1').waitFor();
+      await follow('Plan your capacity', 'Show a Sample Plan');
+      await page.getByRole('button', { name: 'Check Ensemble' }).click();
+      await page.getByText(/compared with .*sample/).waitFor();
+      await plan.click();
+      await heading(/\d servers/);
+      await workbench.run('File: Save');
+      await plan.and(workbench.page.locator('.dirty')).waitFor({ state: 'detached' });
+      await heading(/\d servers/);
+      await workbench.tab('Sandbox Health').click();
+      // Only a page that follows the file can notice this.
+      await writeFile(join(home, 'sample.zkplan.json'), '{');
+      await page
+        .getByText(/cannot be used: (?!The file cannot be read)/)
+        .first()
+        .waitFor();
+      await plan.click({ button: 'middle' });
+      await plan.waitFor({ state: 'detached' });
+      await rm(join(home, 'sample.zkplan.json'));
+      await page.locator('summary', { hasText: 'Limits and plan' }).click();
+      await page.getByRole('button', { name: 'Compare with Plan…' }).click();
+      await workbench.quickInput.pick('No plan');
+      await page.getByText('cannot be used').first().waitFor({ state: 'detached' });
       await workbench.closeEditors();
       await stopSandbox();
     });

@@ -6,6 +6,8 @@ import { showOrOffer } from './focus';
 export function showTour(extensionId: string): Promise<void> {
   const { executeCommand } = vscode.commands;
   return showOrOffer(l10n.t('Get Started with ZooKeeper'), async () => {
+    // VS Code 1.100 ignores the request while it shows another walkthrough, such as its own.
+    await executeCommand('welcome.goBack');
     await executeCommand('workbench.action.openWalkthrough', `${extensionId}#start`, false);
     // It opens as a preview, which the first click on a znode would replace.
     await executeCommand('workbench.action.keepEditor');
