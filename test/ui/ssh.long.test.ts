@@ -47,6 +47,8 @@ describe('an SSH key with a passphrase', { tags: 'ssh' }, () => {
     await expect.poll(() => sideBar.description('Local')).toContain('Permission denied');
     expect(await box.isVisible()).toBe(false);
     await connectFrom('Permission denied');
+    // Until its stat arrives, the row may be drawn as a folder, which a click expands.
+    await expect.poll(() => sideBar.description('Local', 'color')).toBe('blue');
     await sideBar.click('Local', 'color');
     await expect.poll(() => workbench.editorText()).toBe('blue');
     await workbench.closeEditors();

@@ -280,6 +280,7 @@ describe('Kafka', { timeout: SCENARIO_MS }, () => {
     }
     await (moved === 'znodes' ? copyZnodes(target) : copyDataFolder(server, target));
     await startBrokers([1, 2], target, ...AUTHORIZER);
+    await waitForAnswer('brokersWithMetadata orders', 2);
     await kafka.run('set orders retention.ms -1');
     await kafka.run('deny private');
     for (const topic of ['orders', 'brief']) await kafka.send(topic, keys(100));

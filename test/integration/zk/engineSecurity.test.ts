@@ -1,10 +1,10 @@
+import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:tls';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger';
-import { DAY_MS } from '../../../src/domain/common/time';
 import { ROOT } from '../../../src/domain/znodes/path';
 import { runCheck } from '../../../src/services/health/check/runCheck';
 import { EnsembleSampler } from '../../../src/services/health/monitor/sampler';
@@ -81,7 +81,8 @@ describe('TLS', () => {
     const { observations } = await runCheck({ sampler, durationMs: 0 });
     sampler.dispose();
     const [details] = observations?.details.values() ?? [];
-    expect((Number(details?.certificateExpiry) - Date.now()) / DAY_MS).toBeCloseTo(3_650, 0);
+    const { validTo } = new X509Certificate(await readFile(files.file('server.crt')));
+    expect(details?.certificateExpiry).toBe(Date.parse(validTo));
   });
 
   test('reads a PEM file that was saved as UTF-16', async () => {

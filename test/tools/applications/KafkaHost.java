@@ -62,6 +62,10 @@ public class KafkaHost {
         return servers.values().stream()
             .filter(server -> ((KafkaServer) server).authorizer().get().acls(filter).iterator().hasNext()).count();
       }
+      case "brokersWithMetadata" -> {
+        return servers.values().stream()
+            .filter(server -> ((KafkaServer) server).metadataCache().contains(args[0])).count();
+      }
       case "send" -> { return send(client, args[0], Arrays.copyOfRange(args, 1, args.length)); }
       case "count" -> { return count(client, args[0]); }
       default -> {
