@@ -123,13 +123,12 @@ async function run(connection: string, values: Values): Promise<number> {
       );
     const plan = planRebalance(input);
     const methods = listCloseMethods(input.survey.sample);
-    const hint = l10n.t(
-      'to act, add {0}',
-      methods.map((one) => suggestFlags(one, ensemble)).join(' | '),
-    );
+    const flags = methods.map((one) => suggestFlags(one, ensemble)).join(' | ');
+    const hint = l10n.t('to act, add {0}', flags);
     const method = prefix ? 'prefix' : values.manual ? 'manual' : 'simulated';
     const isActing = values.apply || values.manual;
-    if (isActing && !methods.includes(method)) throw new UsageError(hint);
+    if (isActing && !methods.includes(method))
+      throw new UsageError(l10n.t('this ensemble can be rebalanced only with {0}', flags));
     if (!values.json) await write(formatPlan(plan));
     if (!isActing) {
       if (values.json) await write(`${JSON.stringify(planToJson(plan), null, 2)}\n`);

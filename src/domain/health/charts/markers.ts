@@ -96,7 +96,8 @@ function describeServers(before: Reading, after: Reading): string[] {
     );
     // Skip `elected`, which the leader marker already covers.
     const brokenBy = after.window?.servers.get(member.address)?.brokenBy;
-    if (brokenBy === 'reset') texts.push(l10n.t('the counters of {0} were reset', name));
+    if (brokenBy === 'reset')
+      texts.push(l10n.t('{0} was restarted, or its counters were reset', name));
     if (brokenBy === 'restarted') texts.push(l10n.t('{0} was restarted', name));
   }
   for (const { address } of before.sample.members.filter((one) => !isGuessed(one))) {

@@ -131,7 +131,7 @@ describe('markersBetween', () => {
   test('detects a leader change, a server outage and recovery, and a counter reset', () => {
     expect(happened({ leader: 1 })).toEqual(['server 2 replaced server 1 as leader']);
     expect(happened({ lost: [2] }, {})).toEqual([lost(3), back(3)]);
-    expect(happened({ reset: 1 })).toEqual(['the counters of server 2 were reset']);
+    expect(happened({ reset: 1 })).toEqual(['server 2 was restarted, or its counters were reset']);
   });
 
   test('does not report an election when a paused leader responds again', () => {
