@@ -58,8 +58,9 @@ async function open(
 ): Promise<Socket> {
   try {
     // Leave time for a second attempt: a host can have both IPv6 and IPv4 addresses, and the first
-    // may be unreachable.
-    const socket = await dial(server, { ...options, timeoutMs: timeoutMs / 2, signal });
+    // may be unreachable. One that accepts gets all the time left, since its server is only slow.
+    const limits = { timeoutMs: timeoutMs / 2, signal, hasDeadline: true };
+    const socket = await dial(server, { ...options, ...limits });
     socket.on('error', () => {}); // the reader handles the error
     signal.addEventListener('abort', () => socket.destroy(), { once: true });
     if (signal.aborted) socket.destroy();

@@ -22,6 +22,8 @@ export interface DialOptions {
   /** Applies separately to each address. */
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
+  /** Whether `signal` aborts at a deadline, which then replaces `timeoutMs` for the TLS handshake. */
+  readonly hasDeadline?: boolean;
   readonly tls?: TlsOptions | undefined;
   /**
    * Maps an advertised `host:port` to the address to dial instead, for servers behind containers or
@@ -172,6 +174,10 @@ async function open(
       () => onError(errorWithCode('ETIMEDOUT', timeoutMessage)),
       options.timeoutMs,
     );
+    if (options.hasDeadline) {
+      if (through) clearTimeout(timer);
+      else socket.once('connect', () => clearTimeout(timer));
+    }
     options.signal.addEventListener('abort', onAbort, { once: true });
     socket.once(tls ? 'secureConnect' : 'connect', () => {
       settle();

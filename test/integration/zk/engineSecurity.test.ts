@@ -3,9 +3,10 @@ import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:tls';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger';
 import { ROOT } from '../../../src/domain/znodes/path';
+import { LiveCheck } from '../../../src/services/health/check/liveCheck';
 import { runCheck } from '../../../src/services/health/check/runCheck';
 import { EnsembleSampler } from '../../../src/services/health/monitor/sampler';
 import type { TlsOptions } from '../../../src/zk/api/clientOptions';
@@ -65,6 +66,15 @@ const identities = async (address: string, tls: TlsOptions): Promise<string[]> =
   return (await client.whoAmI()).map(({ scheme, user }) => `${scheme}:${user}`);
 };
 
+async function createSampler(): Promise<EnsembleSampler> {
+  const route = { connectString: secure(), tls: { caFile: files.file('ca.crt') } };
+  const { client } = await connected(route.connectString, route);
+  const fixed = { adminPort: () => 1, intervalMs: () => 1_000, logger: silentLogger };
+  const sampler = new EnsembleSampler({ connectionId: 'tls', client, route, ...fixed });
+  onTestFinished(() => sampler.dispose());
+  return sampler;
+}
+
 describe('TLS', () => {
   test('connects by either the host name or the IP address in the certificate', async () => {
     const tls = { caFile: files.file('ca.crt') };
@@ -74,15 +84,24 @@ describe('TLS', () => {
   });
 
   test('tells the health check when the certificate expires', async () => {
-    const route = { connectString: secure(), tls: { caFile: files.file('ca.crt') } };
-    const { client } = await connected(route.connectString, route);
-    const fixed = { adminPort: () => 1, intervalMs: () => 1_000, logger: silentLogger };
-    const sampler = new EnsembleSampler({ connectionId: 'tls', client, route, ...fixed });
-    const { observations } = await runCheck({ sampler, durationMs: 0 });
-    sampler.dispose();
+    const { observations } = await runCheck({ sampler: await createSampler(), durationMs: 0 });
     const [details] = observations?.details.values() ?? [];
     const { validTo } = new X509Certificate(await readFile(files.file('server.crt')));
     expect(details?.certificateExpiry).toBe(Date.parse(validTo));
+  });
+
+  test('reports a server that stalls the handshake as paused', async () => {
+    const sampler = await createSampler();
+    await sampler.sampleNow();
+    server.freeze();
+    try {
+      await sampler.sampleNow();
+      await sampler.sampleNow();
+    } finally {
+      server.resume();
+    }
+    const { findings } = LiveCheck.of(sampler).report;
+    expect(findings.map(({ rule }) => rule)).toContain('server-paused');
   });
 
   test('reads a PEM file that was saved as UTF-16', async () => {

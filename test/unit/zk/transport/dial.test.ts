@@ -2,6 +2,8 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { codeOf } from '../../../../src/base/assert';
+import { sendFourLetterWord } from '../../../../src/zk/admin/fourLetterWords';
 import { dial } from '../../../../src/zk/transport/dial';
 import { getTunnel } from '../../../../src/zk/transport/tunnel';
 
@@ -60,14 +62,31 @@ test('times out on an unreachable server behind an SSH host', async () => {
   ssh.close();
 });
 
-test('closes the tunneled connection when a TLS file cannot be read', async () => {
-  const ssh = createServer((socket) => {
+/** Stands in for ssh, and connects every request to the silent server. */
+const createSocksProxy = () =>
+  createServer((socket) => {
     server.emit('connection', socket);
     socket.once('data', () => {
       socket.write(Buffer.from([5, 0]));
       socket.once('data', () => socket.write(Buffer.from([5, 0, 0, 1, 0, 0, 0, 0, 0, 0])));
     });
   });
+
+test('gives a TLS handshake the whole timeout of a query, with or without a tunnel', async () => {
+  const ssh = createSocksProxy();
+  const tunnel = fakeTunnel('ssh://slow', ssh);
+  const { port } = server.address() as AddressInfo;
+  const queries = [undefined, { '*': 'ssh://slow' }].map((addressMap) =>
+    sendFourLetterWord('127.0.0.1', port, 'srvr', { tls: {}, addressMap }).catch(codeOf),
+  );
+  const codes = await Promise.all(queries);
+  tunnel.end();
+  ssh.close();
+  expect(codes).toEqual(['Timeout', 'Timeout']);
+});
+
+test('closes the tunneled connection when a TLS file cannot be read', async () => {
+  const ssh = createSocksProxy();
   const tunnel = fakeTunnel('ssh://gate', ssh);
   const { signal } = new AbortController();
   const tls = { caFile: '/nowhere/ca.pem' };
