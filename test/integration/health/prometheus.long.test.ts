@@ -148,7 +148,8 @@ describe('a Prometheus that scrapes the ensemble', () => {
 describe('a Prometheus with six weeks of history', () => {
   const now = Math.floor(Date.now() / 60_000) * 60_000;
   const age = (at: number): number => (now - at) / DAY_MS;
-  const cycle = (at: number): number => 1 + 0.02 * Math.sin((2 * Math.PI * at) / DAY_MS);
+  // The cycle and the noise count from now, so that the time of day doesn't move the forecast.
+  const cycle = (at: number): number => 1 + 0.02 * Math.cos(2 * Math.PI * age(at));
   /** Ten minutes at 1,000 writes/s on each server, on top of 10/s. */
   const burstAt = now - 5 * DAY_MS;
   const restartAt = now - 9 * DAY_MS;
@@ -194,7 +195,7 @@ describe('a Prometheus with six weeks of history', () => {
         disk(
           'avail',
           '/',
-          (at) => 100e9 - (80e9 - 1e9 * age(at)) * (cycle(at) / 1.02) + 3e8 * Math.sin(at),
+          (at) => 100e9 - (80e9 - 1e9 * age(at)) * (cycle(at) / 1.02) + 3e8 * Math.sin(now - at),
         ),
         disk('avail', '/backup', () => 0),
       ],
