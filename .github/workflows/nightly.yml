@@ -70,3 +70,41 @@ jobs:
           name: test-output-${{ matrix.part }}
           path: test/output/
           overwrite: true
+
+  # The other jobs run VS Code in a browser. This one runs Microsoft's desktop builds.
+  desktop:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, windows-latest, macos-latest]
+        vscode: [oldest, newest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    defaults:
+      run:
+        shell: bash
+    env:
+      ZKW_VSCODE_DOWNLOAD: 1
+      ZOOKEEPER_HOME: ${{ github.workspace }}/.vscode-test/zookeeper-home
+    steps:
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
+        with:
+          node-version: 24
+      - name: Choose the runner's Java 21
+        run: echo "JAVA_HOME=${JAVA_HOME_21_X64:-${JAVA_HOME_21_arm64:?}}" >> "$GITHUB_ENV"
+      - name: Download ZooKeeper
+        run: >
+          mvn --batch-mode --quiet --file test/tools/zookeeper/pom.xml -Drelease=3.9.6 "-DoutputDirectory=$ZOOKEEPER_HOME/lib"
+          org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies
+      - name: Install kazoo
+        run: |
+          python -m venv "$RUNNER_TEMP/python"
+          programs="$RUNNER_TEMP/python/${{ runner.os == 'Windows' && 'Scripts' || 'bin' }}"
+          "$programs/python" -m pip install kazoo==2.10.0
+          echo "$programs" >> "$GITHUB_PATH"
+      - run: npm ci
+      - run: npm run build
+      - run: ${{ runner.os == 'Linux' && 'xvfb-run --auto-servernum' || '' }} node test/tools/run-host.mjs ${{ matrix.vscode }}

@@ -180,7 +180,8 @@ export async function startKazoo(connectString, options = {}) {
   const python = await findPython('kazoo');
   const script = fileURLToPath(new URL('./kazoo.py', import.meta.url));
   // -I keeps the script's folder off sys.path, where kazoo.py would shadow the kazoo module.
-  const lines = new JsonLines(python, ['-I', script]);
+  // Without -X utf8, Python on Windows would read requests in the system's code page.
+  const lines = new JsonLines(python, ['-I', '-X', 'utf8', script]);
   try {
     await lines.request('connect', {
       hosts: connectString,

@@ -34,7 +34,8 @@ function commonLines(plan, tickTime) {
   return {
     tickTime,
     maxSessionTimeout: Math.max(40_000, 20 * tickTime),
-    dataDir: plan.dataDir,
+    // A backslash starts an escape in zoo.cfg, and Java accepts slashes on Windows.
+    dataDir: plan.dataDir.replaceAll('\\', '/'),
     maxClientCnxns: 0,
     '4lw.commands.whitelist': '*',
     extendedTypesEnabled: true,

@@ -2,6 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { closeSync, openSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 
 /**
@@ -42,6 +43,7 @@ exit "$code"
  * @returns {Promise<GuardedProcess>}
  */
 export async function startGuarded({ command, logFile, directory }) {
+  if (process.platform === 'win32') return startInJob(command, logFile);
   const shell = spawn('/bin/sh', ['-c', GUARD, 'guard', logFile, directory, ...command], {
     // Use a separate session, so Ctrl-C in the terminal can't kill the guard before it cleans up.
     detached: true,
@@ -64,6 +66,32 @@ export async function startGuarded({ command, logFile, directory }) {
   }
   const child = Number(pid);
   return { pid: child, signal: (name) => send(child, name), exitCode: () => code, exited };
+}
+
+/**
+ * Windows needs no guard: Node.js puts its children in a job object, which ends them when it exits.
+ * Their directories stay behind, and they can be killed but not paused.
+ * @param {readonly string[]} command
+ * @param {string} logFile
+ * @returns {Promise<GuardedProcess>}
+ */
+async function startInJob([program = '', ...args], logFile) {
+  const log = openSync(logFile, 'a');
+  const child = spawn(program, args, { stdio: ['ignore', log, log], windowsHide: true });
+  closeSync(log);
+  await once(child, 'spawn');
+  child.unref();
+  /** @type {number | undefined} */
+  let code;
+  const exited = once(child, 'exit').then(([exitCode]) => {
+    code = Number(exitCode ?? -1);
+  });
+  /** @param {NodeJS.Signals} name */
+  const signal = (name) => {
+    if (name === 'SIGSTOP') throw new Error('Windows cannot pause a process.');
+    if (name !== 'SIGCONT') child.kill(name);
+  };
+  return { pid: Number(child.pid), signal, exitCode: () => code, exited };
 }
 
 /**
