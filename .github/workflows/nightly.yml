@@ -18,6 +18,7 @@ jobs:
           [
             planner,
             unit,
+            windows,
             kafka,
             solr,
             dubbo,

@@ -11,6 +11,7 @@ import { SUITES, UI_FEATURES } from './suites.mjs';
 const PARTS = {
   planner: { unit: /rollout/ },
   unit: { unit: /./ },
+  windows: { integration: /\/(windows|powerShell)\w*\.long/i },
   kafka: { integration: /applications\/kafka/ },
   solr: { integration: /applications\/solr/ },
   dubbo: { integration: /applications\/dubbo/ },

@@ -226,7 +226,11 @@ export const PROGRAMS = {
     hint: 'it needs root on Debian',
     usedBy: ['followPlan.long.test', 'tarballLog.long.test'],
   },
-  Wine: { find: onPath('wine', 'wineserver'), debian: 'wine wine64', usedBy: ['tools/wine'] },
+  Wine: {
+    find: onPath('wine', 'wineserver', 'x86_64-w64-mingw32-ld'),
+    debian: 'wine wine64 binutils-mingw-w64-x86-64',
+    usedBy: ['tools/wine'],
+  },
   ClickHouse: {
     find: onPath('clickhouse-server'),
     debian: 'clickhouse-server tzdata',
