@@ -136,7 +136,7 @@ function createServices(context: vscode.ExtensionContext): Services {
   return {
     extensionId: context.extension.id,
     extensionUri: context.extensionUri,
-    terminals: findTerminals(context),
+    terminals: getTerminals(context),
     memento: context.workspaceState,
     globalState: context.globalState,
     secrets: new Secrets(context.secrets),
@@ -185,9 +185,7 @@ function createServices(context: vscode.ExtensionContext): Services {
   };
 }
 
-function findTerminals(context: vscode.ExtensionContext): Services['terminals'] {
-  const isLocal = context.extension.extensionKind === vscode.ExtensionKind.UI;
-  if (isLocal && vscode.env.remoteName !== undefined) return undefined;
+function getTerminals(context: vscode.ExtensionContext): Services['terminals'] {
   // Each workspace has its own connections, and so its own folder.
   const storage = context.storageUri ?? context.globalStorageUri;
   const zkwFolder = vscode.Uri.joinPath(storage, 'zkw').fsPath;

@@ -362,6 +362,30 @@ describe('architecture', () => {
     expect(found.map((file) => basename(file, '.ts')).sort()).toEqual(owners.split(' ').sort());
   });
 
+  it('turns URIs into paths only in fileUri.ts, which refuses those of another machine', () => {
+    // The extension's own files and storage are always where it runs.
+    const OWN = /(extensionUri|[sS]torage(Uri)?)(, [^)]*\))?\.fsPath/g;
+    const found = files.filter((file) =>
+      /\bfsPath\b|scheme [!=]== 'file'/.test(
+        readFileSync(join(project, file), 'utf8').replace(OWN, ''),
+      ),
+    );
+    expect(found.map((file) => basename(file))).toEqual(['fileUri.ts']);
+  });
+
+  it("doesn't compare the paths of file URIs, whose drive letters come in either case", () => {
+    const path = String.raw`(\w*[uU]ri|file|folder|root|plan|uriOf\(\w+\))\??\.path\b`;
+    const compares = new RegExp(
+      String.raw`\b${path}( [!=]==|\.startsWith)|([!=]== |\.(startsWith|has|add)\(|\[)(\w+\.)*${path}`,
+    );
+    const found = files.filter((file) => {
+      const code = readFileSync(join(project, file), 'utf8');
+      return code.includes("from 'vscode'") && compares.test(code);
+    });
+    // These URIs name znodes.
+    expect(found).toEqual(['src/ui/znodes/compare/snapshots.ts']);
+  });
+
   it('uses every plan input in a model', () => {
     // Comments, strings and the definition of an input don't count as uses.
     const NOT_USES = /\/\*[^]*?\*\/|\/\/.*|'[^'\n]*'|"[^"\n]*"|\w+: labeled\./g;
@@ -416,6 +440,7 @@ describe('architecture', () => {
 
 interface Manifest {
   readonly engines: { readonly vscode: string };
+  readonly extensionKind: readonly string[];
   readonly enabledApiProposals?: unknown;
   readonly activationEvents: readonly string[];
   readonly devDependencies: Record<string, string>;
@@ -483,6 +508,10 @@ describe('manifest', () => {
   it('contributes exactly the commands that the code defines', () => {
     const known = [...Object.values(Commands), ...Object.values(PlanCommands)];
     expect([...commands, ...INTERNAL].sort()).toEqual(known.sort());
+  });
+
+  it('runs where the workspace is, so that localhost, files and terminals mean one machine', () => {
+    expect(manifest.extensionKind).toEqual(['workspace']);
   });
 
   it('has no unused command, setting, view or context key IDs', () => {

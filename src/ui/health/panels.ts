@@ -28,9 +28,9 @@ import type { EnsembleSamplers } from '../../services/health/monitor/samplers';
 import { ClientReader } from '../../services/operations/balance/clientReader';
 import { RateLimiter } from '../../zk/api/rateLimiter';
 import { Commands, HEALTH_VIEW, PlanCommands, SANDBOX_ID } from '../shared/host/contributions';
-import { askFileToSave } from '../shared/host/focus';
+import { findDocument } from '../shared/host/editors';
 import { readSmallFile } from '../shared/host/readSmallFile';
-import { saveFile } from '../shared/host/saveFile';
+import { chooseFileToSave, saveFile } from '../shared/host/saveFile';
 import { inBackground } from '../shared/host/turn';
 import { watchFile } from '../shared/host/watchFile';
 import { WebviewHost } from '../shared/host/webviewHost';
@@ -282,11 +282,9 @@ export class HealthPanels {
 async function exportCsv(controller: HealthController, ui: Prompter): Promise<void> {
   const { csv, state } = controller;
   const name = `zookeeper-${state.connectionId}-${new Date().toISOString().slice(0, 16).replaceAll(':', '')}.csv`;
-  const folder = vscode.workspace.workspaceFolders?.[0]?.uri;
-  const uri = await askFileToSave({
+  const uri = await chooseFileToSave(name, {
     title: l10n.t('Export Samples of the Ensemble'),
     filters: { CSV: ['csv'] },
-    ...(folder && { defaultUri: vscode.Uri.joinPath(folder, name) }),
   });
   if (!uri) return;
   await saveFile(uri, new TextEncoder().encode(csv));
@@ -379,8 +377,7 @@ async function loadPlan(uri: vscode.Uri): Promise<Pick<AttachedPlan, 'bands' | '
 
 /** Reads the plan from its open document, or from disk if it isn't open. */
 async function readPlan(uri: vscode.Uri): Promise<string> {
-  const { textDocuments } = vscode.workspace;
-  const open = textDocuments.find((document) => document.uri.toString() === uri.toString());
+  const open = findDocument(uri);
   if (open) return open.getText();
   // UTF-8 uses at most four bytes per character. For a file that must be too long, let the parser
   // report the error.

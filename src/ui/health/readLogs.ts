@@ -12,6 +12,7 @@ import {
   suggestLogCommands,
 } from '../../services/health/check/serverLogs';
 import { Commands } from '../shared/host/contributions';
+import { toLocalPath } from '../shared/host/fileUri';
 import { askFilesToOpen } from '../shared/host/focus';
 import { NotConnected } from '../shared/host/notConnected';
 import { continueWithoutBox } from '../shared/host/turn';
@@ -52,7 +53,9 @@ export async function readConnectionLogs(
     if (!files) throw new Canceled();
     continueWithoutBox();
     const logs = await ui.progress(progress, (signal) =>
-      Promise.all(files.map(({ fsPath }) => scanLog(fsPath, createReadStream(fsPath), { signal }))),
+      Promise.all(
+        files.map(toLocalPath).map((path) => scanLog(path, createReadStream(path), { signal })),
+      ),
     );
     return { logs, gaps: [] };
   }

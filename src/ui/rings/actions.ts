@@ -8,8 +8,8 @@ import { checkImage } from '../../domain/rings/image';
 import { RING_FILE_EXTENSION, withFiles, writeRingFile } from '../../domain/rings/ringFile';
 import { reportError } from '../shared/host/commands';
 import { Commands } from '../shared/host/contributions';
-import { askFileToSave, showOrOffer } from '../shared/host/focus';
-import { saveFile } from '../shared/host/saveFile';
+import { showOrOffer } from '../shared/host/focus';
+import { chooseFileToSave, saveFile } from '../shared/host/saveFile';
 import { continueWithoutBox } from '../shared/host/turn';
 import type { PickItem, Prompter } from '../shared/prompts/prompter';
 import type { Services } from '../shared/services';
@@ -91,7 +91,9 @@ export class RingActions {
     const { folder } = this.context;
     const name = `ring${RING_FILE_EXTENSION}`;
     // Don't set a filter, or VS Code appends the double extension a second time.
-    const uri = await saveAs(name, {}, folder.id === undefined ? undefined : folder.uriOf(name));
+    const uri = await chooseFileToSave(folder.id === undefined ? name : folder.uriOf(name), {
+      suffix: RING_FILE_EXTENSION,
+    });
     if (!uri) return;
     const text = writeRingFile(withFiles(ring.choices, (file) => folder.nameFrom(uri, file)));
     if (text === undefined) return;
@@ -121,7 +123,7 @@ export class RingActions {
       ],
     });
     const name = what === 'placement' && after ? 'placement-what-if' : what;
-    const uri = await saveAs(`${name}.${format}`, { [format.toUpperCase()]: [format] });
+    const uri = await saveAs(name, format);
     if (!uri) return;
     continueWithoutBox();
     const { replicas, distinctZones } = ring.choices;
@@ -160,20 +162,13 @@ export class RingActions {
   private async saveImage(format: 'svg' | 'png', bytes: unknown): Promise<void> {
     const image = checkImage(format, bytes);
     if (!image) throw new UserError(l10n.t('The image could not be created.'));
-    const uri = await saveAs(`ring.${format}`, { [format.toUpperCase()]: [format] });
+    const uri = await saveAs('ring', format);
     if (uri) await saveFile(uri, image);
   }
 }
 
-/** Shows a save dialog. The dialog handles overwrite confirmation. */
-function saveAs(
-  name: string,
-  filters: Readonly<Record<string, string[]>>,
-  place?: vscode.Uri,
-): Thenable<vscode.Uri | undefined> {
-  const folder = vscode.workspace.workspaceFolders?.[0]?.uri;
-  const defaultUri = place ?? (folder && vscode.Uri.joinPath(folder, name));
-  return askFileToSave({ filters, ...(defaultUri && { defaultUri }) });
+function saveAs(stem: string, format: string): Promise<vscode.Uri | undefined> {
+  return chooseFileToSave(`${stem}.${format}`, { filters: { [format.toUpperCase()]: [format] } });
 }
 
 type ExportKind = 'ring' | 'placement' | 'moves' | 'pool' | 'png' | 'svg' | 'copy';

@@ -9,6 +9,8 @@ import { decodeTextFileLeniently } from '../../domain/common/textFile';
 import { normalizeRelativePath } from '../../domain/rings/ringFile';
 import { checkRingReference, outsideFolderError } from '../../services/rings/ringReference';
 import { findProgram } from '../../zk/transport/findProgram';
+import { findDocument } from '../shared/host/editors';
+import { findLocalPath, findPathWithin } from '../shared/host/fileUri';
 import { readSmallFile } from '../shared/host/readSmallFile';
 import { watchFile } from '../shared/host/watchFile';
 
@@ -43,11 +45,8 @@ export class RingFolder {
 
   /** Returns a file's path relative to this folder, or undefined if it is outside. */
   nameOf(file: vscode.Uri): string | undefined {
-    if (this.folder?.scheme !== file.scheme) return undefined;
-    const root = this.folder.path.endsWith('/') ? this.folder.path : `${this.folder.path}/`;
-    return file.path.startsWith(root)
-      ? normalizeRelativePath(file.path.slice(root.length))
-      : undefined;
+    const path = this.folder && findPathWithin(this.folder, file);
+    return path === undefined ? undefined : normalizeRelativePath(path);
   }
 
   /**
@@ -76,10 +75,9 @@ export class RingFolder {
   /** Reads a file, preferring its open document. Rejects symlinks that point outside the folder. */
   async read(file: string): Promise<Uint8Array> {
     const uri = this.uriOf(file);
-    if (this.folder?.scheme === 'file') await checkRingReference(this.folder.fsPath, file);
-    const open = vscode.workspace.textDocuments.find(
-      (document) => document.uri.toString() === uri.toString(),
-    );
+    const root = findLocalPath(this.folder);
+    if (root !== undefined) await checkRingReference(root, file);
+    const open = findDocument(uri);
     return open ? encodeUtf8(open.getText()) : readBounded(uri);
   }
 
@@ -116,15 +114,13 @@ export async function readBounded(uri: vscode.Uri): Promise<Uint8Array> {
 const LIMITS = { timeout: 5_000, maxBuffer: 16 << 20, windowsHide: true };
 
 /** Reads a file's text at HEAD. Returns undefined if it isn't committed or Git is unavailable. */
-export async function readCommittedText({
-  scheme,
-  fsPath,
-}: vscode.Uri): Promise<string | undefined> {
+export async function readCommittedText(uri: vscode.Uri): Promise<string | undefined> {
+  const path = findLocalPath(uri);
   // A repository's config can make Git run arbitrary programs, so require workspace trust.
-  if (scheme !== 'file' || !vscode.workspace.isTrusted) return undefined;
-  const args = ['cat-file', 'blob', `HEAD:./${basename(fsPath)}`];
+  if (path === undefined || !vscode.workspace.isTrusted) return undefined;
+  const args = ['cat-file', 'blob', `HEAD:./${basename(path)}`];
   try {
-    const options = { ...LIMITS, cwd: dirname(fsPath), encoding: 'buffer' as const };
+    const options = { ...LIMITS, cwd: dirname(path), encoding: 'buffer' as const };
     const git = await findProgram('git');
     return decodeTextFileLeniently((await promisify(execFile)(git, args, options)).stdout);
   } catch {

@@ -29,14 +29,12 @@ export interface Services {
   /** The extension's id, in the form `publisher.name`. */
   readonly extensionId: string;
   readonly extensionUri: vscode.Uri;
-  /** This window's terminals. Undefined if they run on another machine than the extension. */
-  readonly terminals:
-    | {
-        readonly environment: vscode.EnvironmentVariableCollection;
-        /** The folder of `zkw`'s launchers, which stays the same when the extension is updated. */
-        readonly zkwFolder: string;
-      }
-    | undefined;
+  /** This window's terminals. */
+  readonly terminals: {
+    readonly environment: vscode.EnvironmentVariableCollection;
+    /** The folder of `zkw`'s launchers, which stays the same when the extension is updated. */
+    readonly zkwFolder: string;
+  };
   /** The workspace's persistent state. */
   readonly memento: vscode.Memento;
   /** The user's persistent state, which all windows share. */

@@ -18,7 +18,6 @@ type TerminalServices = Pick<
 
 /** Installs `zkw` for this window's terminals, or removes it, as the settings say. */
 export async function updateTerminals(services: TerminalServices): Promise<void> {
-  if (!services.terminals) return;
   const { environment, zkwFolder } = services.terminals;
   const settings = vscode.workspace.getConfiguration(PREFIX);
   if (settings.get(Settings.zkwInTerminal) === false) {

@@ -24,6 +24,8 @@ export type ConnectFailure = {
   readonly server: string;
   /** The address that refused the connection, if `addressMap` put it in place of `server`. */
   readonly mappedTo?: string;
+  /** Whether the system reported that it has no route to the host. */
+  readonly hasNoRoute?: boolean;
   /** A description for logs and terminal output. */
   readonly message: string;
 } & (

@@ -36,7 +36,13 @@ export function describeFailure(failure: ConnectFailure): FailureText {
     case 'silent':
       return {
         reason: l10n.t('{0} is not responding.', server),
-        advice: l10n.t('Check the address, your VPN, and any firewalls in between.'),
+        // This is also how macOS 15 denies an app the local network (microsoft/vscode#228862).
+        advice:
+          failure.hasNoRoute && process.platform === 'darwin'
+            ? l10n.t(
+                'Check the address and your VPN, and allow this app in System Settings > Privacy & Security > Local Network.',
+              )
+            : l10n.t('Check the address, your VPN, and any firewalls in between.'),
       };
     case 'hung':
       return {

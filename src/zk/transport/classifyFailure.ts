@@ -28,7 +28,7 @@ export class HandshakeTimeout extends Error {
 const KINDS: readonly [PlainFailureKind, RegExp][] = [
   ['unknownHost', /^(ENOTFOUND|EAI_\w+|ENODATA)$/],
   ['refused', /^ECONNREFUSED$/],
-  ['silent', /^(ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|EHOSTDOWN|ENETDOWN)$/],
+  ['silent', /^(ETIMEDOUT|ENETUNREACH|EHOSTDOWN|ENETDOWN)$/],
   ['untrusted', /^(UNABLE_TO_\w+|SELF_SIGNED_\w+|DEPTH_ZERO_\w+|CERT_UNTRUSTED)$/],
   ['wantsCertificate', /^ERR_SSL_[\w/]+_ALERT_(\w+_CERTIFICATE|CERTIFICATE_\w+|UNKNOWN_CA)$/],
   ['hungUp', /^(EPIPE|ECONNRESET)$/],
@@ -49,6 +49,7 @@ export function classifyFailure(server: string, error: unknown): ConnectFailure 
     return { server, message, kind: 'needsSetup', reason: error.reason, remedy: error.remedy };
   }
   const { code, cert } = (error ?? {}) as { code?: unknown; cert?: PeerCertificate };
+  if (code === 'EHOSTUNREACH') return { server, message, kind: 'silent', hasNoRoute: true };
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     return { server, message, kind: 'otherName', names: listCertificateNames(cert) };
   }

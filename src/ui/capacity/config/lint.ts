@@ -10,7 +10,9 @@ import {
   type NearbyPlan,
 } from '../../../domain/capacity/config/lint/lint';
 import { readPlanFacts } from '../../../domain/capacity/report/plan';
+import { PLAN_SUFFIX } from '../../../domain/common/fileSuffix';
 import { isProblems } from '../../../domain/common/problem';
+import { findLocalPath } from '../../shared/host/fileUri';
 import { plainText } from '../../shared/text/plainText';
 import { isOneDevice } from './devices';
 import { CONFIG_LANGUAGES, hasZooKeeperName, isCandidate, isDynamic } from './lintFiles';
@@ -48,7 +50,7 @@ export class ZooCfgLint extends DisposableOwner implements vscode.CodeActionProv
     this.store.add(
       workspace.onDidChangeTextDocument(({ document }) => {
         if (isCandidate(document)) later(document);
-        else if (document.uri.path.endsWith('.zkplan.json')) all();
+        else if (document.uri.path.endsWith(PLAN_SUFFIX)) all();
         else if (this.diagnostics.has(document.uri)) this.diagnostics.delete(document.uri);
       }),
     );
@@ -99,7 +101,7 @@ export class ZooCfgLint extends DisposableOwner implements vscode.CodeActionProv
     }
     const context = {
       plan: await this.plans.find(document),
-      isOneDevice: uri.scheme === 'file' ? await isOneDevice(text) : undefined,
+      isOneDevice: findLocalPath(uri) === undefined ? undefined : await isOneDevice(text),
     };
     if (document.isClosed || document.version !== version) return;
     const findings = lintZooCfg(text, isDynamic(uri.path), context);
@@ -125,8 +127,6 @@ const toRange = ({ line, column, endLine, endColumn }: CfgRange): vscode.Range =
 
 const isSame = (a: vscode.Diagnostic, b: vscode.Diagnostic): boolean =>
   a.code === b.code && a.message === b.message && a.range.isEqual(b.range);
-
-const PLAN_SUFFIX = '.zkplan.json';
 
 /**
  * Finds the plan to compare a config file with: the plan named in its header, or else the only plan

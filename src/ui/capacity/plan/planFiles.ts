@@ -3,6 +3,8 @@ import * as vscode from 'vscode';
 import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { checkWorkspacePath } from '../../../services/files/workspacePath';
+import { findDocument } from '../../shared/host/editors';
+import { findLocalPath } from '../../shared/host/fileUri';
 import type { PlanFolder, PlanPathCheck } from './wizard/draft';
 
 /** Returns the workspace folders that a plan can be saved in. */
@@ -22,9 +24,9 @@ export class WorkspaceFolder implements PlanFolder {
   }
 
   async check(path: string): Promise<PlanPathCheck> {
-    const uri = this.uriOf(path);
-    if (uri.scheme !== 'file') return { exists: await exists(uri) };
-    switch (await checkWorkspacePath(this.folder.uri.fsPath, path)) {
+    const root = findLocalPath(this.folder.uri);
+    if (root === undefined) return { exists: await exists(this.uriOf(path)) };
+    switch (await checkWorkspacePath(root, path)) {
       case 'free':
         return {};
       case 'file':
@@ -71,7 +73,7 @@ export class UntitledFolder implements PlanFolder {
   /** Returns the open document or the saved file with this path, if there is one. */
   async find(path: string): Promise<vscode.Uri | undefined> {
     const file = this.uriOf(path).with({ scheme: 'file' });
-    const open = vscode.workspace.textDocuments.find(({ uri }) => uri.fsPath === file.fsPath);
+    const open = findDocument(this.uriOf(path)) ?? findDocument(file);
     return open?.uri ?? ((await exists(file)) ? file : undefined);
   }
 

@@ -2,7 +2,9 @@ import { chmod, copyFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import * as vscode from 'vscode';
 import * as l10n from '../../../base/l10n';
-import { askFileToSave, showOrOffer } from '../../shared/host/focus';
+import { toLocalPath } from '../../shared/host/fileUri';
+import { showOrOffer } from '../../shared/host/focus';
+import { chooseFileToSave } from '../../shared/host/saveFile';
 import { Canceled } from '../../shared/prompts/prompter';
 
 /**
@@ -11,12 +13,11 @@ import { Canceled } from '../../shared/prompts/prompter';
  */
 export async function copyScript(extensionUri: vscode.Uri): Promise<string> {
   const name = 'rollout-step.sh';
-  const file = await askFileToSave({
+  const file = await chooseFileToSave(vscode.Uri.joinPath(vscode.Uri.file(homedir()), name), {
     title: l10n.t('Copy the Example Script'),
-    defaultUri: vscode.Uri.joinPath(vscode.Uri.file(homedir()), name),
   });
   if (!file) throw new Canceled();
-  const path = file.fsPath;
+  const path = toLocalPath(file);
   await copyFile(vscode.Uri.joinPath(extensionUri, 'media/docs/operations', name).fsPath, path);
   await chmod(path, 0o755);
   await showOrOffer(name, () =>

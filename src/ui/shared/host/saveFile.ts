@@ -1,11 +1,57 @@
+import { homedir } from 'node:os';
+import { posix } from 'node:path';
 import * as vscode from 'vscode';
+import * as l10n from '../../../base/l10n';
+import { withSuffix } from '../../../domain/common/fileSuffix';
 import { SHARED_FILE_MODE, writeFileAtomically } from '../../../services/files/privateFile';
+import { findLocalPath } from './fileUri';
+import { askFileToSave, askForDecision } from './focus';
+
+interface SaveOptions extends Omit<vscode.SaveDialogOptions, 'defaultUri'> {
+  /** What the name must end with for its editor to open. A native dialog keeps only the last part. */
+  readonly suffix?: string;
+}
+
+/**
+ * Asks where to save a file. If the file exists, the user has agreed to replace it.
+ * @param proposed a URI, or a name in the workspace (without one on this machine, in the home folder)
+ * @returns undefined if the user cancels
+ */
+export async function chooseFileToSave(
+  proposed: vscode.Uri | string,
+  { suffix, ...options }: SaveOptions,
+): Promise<vscode.Uri | undefined> {
+  const { Uri, workspace } = vscode;
+  const folder = Uri.file(findLocalPath(workspace.workspaceFolders?.[0]?.uri) ?? homedir());
+  const defaultUri = typeof proposed === 'string' ? Uri.joinPath(folder, proposed) : proposed;
+  const chosen = await askFileToSave({ ...options, defaultUri });
+  if (!chosen || suffix === undefined || chosen.path.endsWith(suffix)) return chosen;
+  // The dialog has checked another name than this one.
+  const completed = chosen.with({ path: withSuffix(chosen.path, suffix) });
+  if (await isMissing(completed)) return completed;
+  return askForDecision({
+    message: l10n.t('Replace {0}?', posix.basename(completed.path)),
+    detail: l10n.t('The name must end with {0}, and that file already exists.', suffix),
+    actions: [{ label: l10n.t('Replace'), value: completed }],
+  });
+}
+
+async function isMissing(uri: vscode.Uri): Promise<boolean> {
+  try {
+    await vscode.workspace.fs.stat(uri);
+    return false;
+  } catch (error) {
+    if (error instanceof vscode.FileSystemError && error.code === 'FileNotFound') return true;
+    throw error;
+  }
+}
 
 /**
  * Writes the file that the user chose in a save dialog.
  * @throws UserError if it is a symbolic link, which a workspace can plant under the suggested name
  */
 export async function saveFile(uri: vscode.Uri, content: Uint8Array): Promise<void> {
-  if (uri.scheme === 'file') await writeFileAtomically(uri.fsPath, content, SHARED_FILE_MODE);
-  else await vscode.workspace.fs.writeFile(uri, content);
+  const path = findLocalPath(uri);
+  if (path === undefined) await vscode.workspace.fs.writeFile(uri, content);
+  else await writeFileAtomically(path, content, SHARED_FILE_MODE);
 }

@@ -5,6 +5,7 @@ import type { Folders } from '../../../domain/znodes/connection/connectionTls';
 import { parseRules, type DecodeRule } from '../../../domain/znodes/values/rules';
 import type { RateLimit } from '../../../zk/api/rateLimiter';
 import { PREFIX, Settings } from './contributions';
+import { findLocalPath } from './fileUri';
 
 /** Number of children per page in the tree. */
 export function pageSize(): number {
@@ -30,8 +31,7 @@ export const onDidChangeEnsembleInterval = onDidChange(Settings.ensembleInterval
 /** The folders that `~` and `${workspaceFolder}` stand for in a connection's file paths. */
 export function baseFolders(): Folders {
   const [folder] = vscode.workspace.workspaceFolders ?? [];
-  const workspace = folder?.uri.scheme === 'file' ? folder.uri.fsPath : undefined;
-  return { home: homedir(), workspace };
+  return { home: homedir(), workspace: findLocalPath(folder?.uri) };
 }
 
 /** Timeouts for new connections, in milliseconds. */

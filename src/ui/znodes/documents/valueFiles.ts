@@ -1,8 +1,6 @@
 /** Moves one value between a znode and a file, byte for byte, like `zkw get` and `zkw set`. */
 
-import { homedir } from 'node:os';
-import { basename, join } from 'node:path';
-import * as vscode from 'vscode';
+import { basename } from 'node:path';
 import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { bytes } from '../../../domain/common/numbers';
@@ -12,7 +10,8 @@ import { writeFileAtomically } from '../../../services/files/privateFile';
 import { planSetData } from '../../../services/znodes/changes/plans/updatePlan';
 import { readValueFile } from '../../../services/znodes/subtree/sourceFile';
 import { findDocument } from '../../shared/host/editors';
-import { askFileToSave } from '../../shared/host/focus';
+import { toLocalPath } from '../../shared/host/fileUri';
+import { chooseFileToSave } from '../../shared/host/saveFile';
 import { SingleWrite, type ChangeServices } from '../../shared/znodes/runChange';
 import { znodeUri } from '../../shared/znodes/uri';
 import type { ZnodeContext } from '../../shared/znodes/znodeSelection';
@@ -52,13 +51,11 @@ export async function loadValueFromFile(
 export async function saveValueToFile(znode: ZnodeContext): Promise<void> {
   const { session, path } = znode;
   refuseUnsaved(znode);
-  const folder = vscode.workspace.workspaceFolders?.[0]?.uri.fsPath ?? homedir();
   const name = baseName(path).replace(/[^\p{L}\p{N}._-]+/gu, '-') || 'value';
-  const file = await askFileToSave({
+  const file = await chooseFileToSave(name, {
     title: l10n.t('Save Value of {0}', displayName(path)),
-    defaultUri: vscode.Uri.file(join(folder, name)),
   });
-  if (file) await writeFileAtomically(file.fsPath, (await session.client.getData(path)).data);
+  if (file) await writeFileAtomically(toLocalPath(file), (await session.client.getData(path)).data);
 }
 
 /** With unsaved text, the editor and the file would end up showing different values. */

@@ -25,8 +25,8 @@ export async function chooseDataFolder(
           items: [...items, { label: l10n.t('Data Folder…'), value: undefined }],
         });
   if (open) return open;
-  const { fsPath } = await chooseFolder(title);
-  return folders.openAt(await folders.withLogs(fsPath), { liveId: session.id });
+  const path = await chooseFolder(title);
+  return folders.openAt(await folders.withLogs(path), { liveId: session.id });
 }
 
 /**

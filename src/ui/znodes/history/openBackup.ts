@@ -49,7 +49,7 @@ export async function openBackup(
   });
   if (session)
     return openServerSnapshot(session, folders, services, connections.find(session.id)?.adminPort);
-  return folders.open((await chooseFolder()).fsPath);
+  return folders.open(await chooseFolder());
 }
 
 /** Downloads a snapshot from a server's AdminServer and opens it as a data folder. */

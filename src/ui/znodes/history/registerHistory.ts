@@ -3,6 +3,7 @@ import { lazy } from '../../../base/lazy';
 import { ROOT } from '../../../domain/znodes/path';
 import { registerCommands } from '../../shared/host/commands';
 import { Commands } from '../../shared/host/contributions';
+import { toLocalPath } from '../../shared/host/fileUri';
 import { createSandboxHost } from '../../shared/host/sandboxHost';
 import { chooseSession } from '../../shared/prompts/chooseSession';
 import type { Services } from '../../shared/services';
@@ -30,7 +31,7 @@ export function registerHistory(services: Services): vscode.Disposable {
   const commands = registerCommands(log, {
     [Commands.dataFolderOpen]: async (clicked) => {
       const folders = await dataFolders.get();
-      if (clicked instanceof vscode.Uri) return folders.open(clicked.fsPath);
+      if (clicked instanceof vscode.Uri) return folders.open(toLocalPath(clicked));
       const { openBackup } = await import('./openBackup');
       return openBackup(folders, toZnodeLocation(clicked)?.connectionId, context);
     },

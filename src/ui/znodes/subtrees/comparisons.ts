@@ -22,6 +22,7 @@ import type { ZkReader } from '../../../zk/api/client';
 import { chrootOf } from '../../../zk/api/connectString';
 import { RateLimiter } from '../../../zk/api/rateLimiter';
 import type { Session } from '../../../zk/sessions';
+import { toLocalPath } from '../../shared/host/fileUri';
 import { askFilesToOpen } from '../../shared/host/focus';
 import { Canceled } from '../../shared/prompts/prompter';
 import type { ZnodeLocation } from '../../shared/znodes/znodeLocation';
@@ -38,21 +39,20 @@ export async function importInto(
   const { session } = selected;
   const title = l10n.t('Import into {0}', displayName(selected.path));
   const kind = await askFileOrFolder(title, services);
-  const [file] =
+  const [chosen] =
     (await askFilesToOpen({
       title,
       openLabel: l10n.t('Import'),
       canSelectFolders: kind !== 'file',
       canSelectFiles: kind !== 'folder',
     })) ?? [];
-  if (!file) return undefined;
-  const name = basename(file.fsPath);
-  const tree = await (offersPlaces
-    ? openOrOfferValue(file.fsPath, services)
-    : openTree(file.fsPath));
+  if (!chosen) return undefined;
+  const file = toLocalPath(chosen);
+  const name = basename(file);
+  const tree = await (offersPlaces ? openOrOfferValue(file, services) : openTree(file));
   const { isComplete = false, mayBeTruncated = true, origin } = tree ?? {};
   const isPlain =
-    !tree || (!isComplete && origin === undefined && (await stat(file.fsPath)).isDirectory());
+    !tree || (!isComplete && origin === undefined && (await stat(file)).isDirectory());
   let top = selected.path;
   if (offersPlaces && isPlain) top = await askForTop(title, top, name, services);
   else if (offersPlaces && origin !== undefined)
@@ -66,9 +66,7 @@ export async function importInto(
     checked: tree ? ['create'] : ['create', 'update'],
     compare: async (signal, _, onUncompared) => {
       // Opened again each time, so that a refresh sees edits.
-      const saved = await (tree
-        ? openTree(file.fsPath)
-        : openAsValue(file.fsPath, session.client.maxBuffer));
+      const saved = await (tree ? openTree(file) : openAsValue(file, session.client.maxBuffer));
       if (isComplete && !saved.isComplete) throw changedError(name);
       const perSecond = services.perSecond(services.connections.find(session.id));
       const rateLimiter = new RateLimiter({ perSecond, signal });

@@ -1,4 +1,4 @@
-import * as vscode from 'vscode';
+import type * as vscode from 'vscode';
 import * as l10n from '../../../base/l10n';
 import { sentences } from '../../../domain/common/joinText';
 import { formatCount } from '../../../domain/common/numbers';
@@ -10,7 +10,8 @@ import type { TreeZnode } from '../../../services/znodes/subtree/difference';
 import { exportFolder, exportTree } from '../../../services/znodes/subtree/exportTree';
 import { withFollowerReader } from '../../../services/znodes/subtree/followers';
 import { RateLimiter } from '../../../zk/api/rateLimiter';
-import { askFileToSave } from '../../shared/host/focus';
+import { toLocalPath } from '../../shared/host/fileUri';
+import { chooseFileToSave } from '../../shared/host/saveFile';
 import type { Prompter } from '../../shared/prompts/prompter';
 import type { Services } from '../../shared/services';
 import type { ZnodeContext } from '../../shared/znodes/znodeSelection';
@@ -37,6 +38,7 @@ export async function exportSubtree(
   });
   const place = await askPlace(title, form, top === ROOT ? target.name : baseName(top));
   if (!place) return;
+  const destination = toLocalPath(place);
   const counts: Counts = { znodes: 0, ephemerals: 0, unreadable: 0 };
   await withProgress(l10n.t('Exporting {0}', displayName(top)), async (signal, report) => {
     const rateLimiter = new RateLimiter({ perSecond: perSecond(target), signal });
@@ -52,8 +54,8 @@ export async function exportSubtree(
     };
     await withFollowerReader(session, (client) =>
       form === 'file'
-        ? writeFileAtomically(place.fsPath, exportTree(client, top, options))
-        : exportFolder(place.fsPath, client, top, options),
+        ? writeFileAtomically(destination, exportTree(client, top, options))
+        : exportFolder(destination, client, top, options),
     );
   });
   notifyExported(place, form, counts, ui);
@@ -81,14 +83,12 @@ function askForHashes(title: string, ui: Prompter): Promise<boolean> {
 }
 
 async function askPlace(title: string, form: Form, name: string): Promise<vscode.Uri | undefined> {
-  const [folder] = vscode.workspace.workspaceFolders ?? [];
   const safe = name.replace(/[^\p{L}\p{N}._-]+/gu, '-');
   const suggested = form === 'file' ? `${safe}.znodes.yaml` : safe;
-  return askFileToSave({
+  return chooseFileToSave(suggested, {
     title,
     saveLabel: l10n.t('Export'),
     ...(form === 'file' && { filters: { YAML: ['yaml', 'yml'] } }),
-    ...(folder && { defaultUri: vscode.Uri.joinPath(folder.uri, suggested) }),
   });
 }
 

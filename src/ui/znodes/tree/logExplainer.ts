@@ -18,6 +18,7 @@ import { RateLimiter } from '../../../zk/api/rateLimiter';
 import type { Session } from '../../../zk/sessions';
 import { Commands } from '../../shared/host/contributions';
 import { findDocument } from '../../shared/host/editors';
+import { findLocalPath, toLocalPath } from '../../shared/host/fileUri';
 import { showOrOffer } from '../../shared/host/focus';
 import { inBackground } from '../../shared/host/turn';
 import { VirtualDocuments } from '../../shared/host/virtualDocuments';
@@ -188,11 +189,12 @@ async function chooseLogs({ ui }: Services, title: string): Promise<LogChoice> {
 }
 
 const openSource = ({ uri, text }: LogSource): AsyncIterable<Uint8Array> =>
-  text === undefined ? createReadStream(uri.fsPath) : Readable.from([Buffer.from(text)]);
+  text === undefined ? createReadStream(toLocalPath(uri)) : Readable.from([Buffer.from(text)]);
 
 async function fromFile(uri: vscode.Uri): Promise<LogChoice> {
   const name = basename(uri.path);
-  if (uri.scheme === 'file' && !findDocument(uri)?.isDirty) return { sources: [{ name, uri }] };
+  if (findLocalPath(uri) !== undefined && !findDocument(uri)?.isDirty)
+    return { sources: [{ name, uri }] };
   return {
     sources: [{ name, uri, text: (await vscode.workspace.openTextDocument(uri)).getText() }],
   };

@@ -5,6 +5,7 @@ import { readPlanFacts } from '../../../../domain/capacity/report/plan';
 import { inEnglish } from '../../../../domain/common/language';
 import { isProblems } from '../../../../domain/common/problem';
 import type { ReportFiles } from '../../../../protocol/report';
+import { findPathWithin } from '../../../shared/host/fileUri';
 import { showOrOffer } from '../../../shared/host/focus';
 import { compareFiles, findDestination, pathIn } from './destination';
 import { tryStat, WorkspaceFiles } from './workspaceFiles';
@@ -60,9 +61,9 @@ export class FilesWatcher implements vscode.Disposable {
     });
   }
 
-  private notice({ path }: vscode.Uri): void {
-    const isRelevant = [this.plan.uri.path, ...this.root.readPaths].some((read) =>
-      `${read}/`.startsWith(`${path}/`),
+  private notice(changed: vscode.Uri): void {
+    const isRelevant = [this.plan.uri, ...this.root.readUris.values()].some(
+      (read) => findPathWithin(changed, read) !== undefined,
     );
     if (isRelevant) this.soon.schedule();
   }

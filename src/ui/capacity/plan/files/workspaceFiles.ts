@@ -5,6 +5,8 @@ import { UserError } from '../../../../base/userError';
 import type { FileChange } from '../../../../domain/capacity/config/merge/merge';
 import { decodeTextFile } from '../../../../domain/common/textFile';
 import { checkWorkspacePath, leavesFolder } from '../../../../services/files/workspacePath';
+import { findDocument } from '../../../shared/host/editors';
+import { findLocalPath } from '../../../shared/host/fileUri';
 import { showOrOffer } from '../../../shared/host/focus';
 import { mayTakeFocus } from '../../../shared/host/turn';
 import { VirtualDocuments } from '../../../shared/host/virtualDocuments';
@@ -19,8 +21,8 @@ export class WorkspaceFiles implements ConfigFolder, vscode.Disposable {
   private readonly root: vscode.Uri;
   /** The plan's path in `root`. */
   readonly planPath: string;
-  /** The URI paths of all files that were asked for, whether or not they exist. */
-  readonly readPaths = new Set<string>();
+  /** All files that were asked for, by their path in `root`, whether or not they exist. */
+  readonly readUris = new Map<string, vscode.Uri>();
   private preview: Preview | undefined;
 
   constructor(plan: vscode.Uri) {
@@ -33,10 +35,10 @@ export class WorkspaceFiles implements ConfigFolder, vscode.Disposable {
   }
 
   async refusal(path: string): Promise<string | undefined> {
-    const { scheme, fsPath } = this.root;
+    const root = findLocalPath(this.root);
     const shown = path === '' ? this.root.path : path;
-    const isWritable = vscode.workspace.fs.isWritableFileSystem(scheme) ?? true;
-    const place = scheme === 'file' ? await checkWorkspacePath(fsPath, path) : 'free';
+    const isWritable = vscode.workspace.fs.isWritableFileSystem(this.root.scheme) ?? true;
+    const place = root === undefined ? 'free' : await checkWorkspacePath(root, path);
     if (!isWritable || place === 'readOnly') {
       return l10n.t('{0} cannot be written. Is it or its folder read-only?', shown);
     }
@@ -45,7 +47,7 @@ export class WorkspaceFiles implements ConfigFolder, vscode.Disposable {
 
   async read(paths: readonly string[]): Promise<Map<string, string>> {
     for (const path of paths) {
-      this.readPaths.add(this.uriOf(path).path);
+      this.readUris.set(path, this.uriOf(path));
       if (await this.escapesRoot(path)) throw new UserError(outsideText(path));
     }
     // Each read takes round trips to the window, which may be busy or remote.
@@ -129,12 +131,11 @@ export class WorkspaceFiles implements ConfigFolder, vscode.Disposable {
         l10n.t('{0} already exists and is not a configuration file. Nothing was written.', path),
       );
     }
-    const { fs, textDocuments } = vscode.workspace;
-    const open = textDocuments.find((document) => document.uri.toString() === uri.toString());
+    const open = findDocument(uri);
     if (open?.isDirty) return open.getText();
     try {
       // A document learns of a change on disk only later.
-      return decodeTextFile(await fs.readFile(uri));
+      return decodeTextFile(await vscode.workspace.fs.readFile(uri));
     } catch {
       // VS Code may know the file's encoding.
       return (await vscode.workspace.openTextDocument(uri)).getText();
@@ -146,9 +147,8 @@ export class WorkspaceFiles implements ConfigFolder, vscode.Disposable {
    * counts on other file systems.
    */
   private async escapesRoot(path: string): Promise<boolean> {
-    if (this.root.scheme === 'file') {
-      return leavesFolder(this.root.fsPath.replace(/\\/g, '/'), path);
-    }
+    const root = findLocalPath(this.root);
+    if (root !== undefined) return leavesFolder(root.replace(/\\/g, '/'), path);
     const parts = path.split('/');
     for (let count = 1; count <= parts.length; count++) {
       const stat = await tryStat(this.uriOf(parts.slice(0, count).join('/')));

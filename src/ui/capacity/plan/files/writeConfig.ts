@@ -2,10 +2,12 @@ import * as vscode from 'vscode';
 import * as l10n from '../../../../base/l10n';
 import { UserError } from '../../../../base/userError';
 import { readPlanFacts } from '../../../../domain/capacity/report/plan';
+import { PLAN_SUFFIX } from '../../../../domain/common/fileSuffix';
 import { inEnglish } from '../../../../domain/common/language';
 import { isProblems } from '../../../../domain/common/problem';
 import { PLAN_EDITOR } from '../../../shared/host/contributions';
-import { askFileToSave, showOrOffer } from '../../../shared/host/focus';
+import { showOrOffer } from '../../../shared/host/focus';
+import { chooseFileToSave } from '../../../shared/host/saveFile';
 import { openProgressBox } from '../../../shared/prompts/progressBox';
 import type { Services } from '../../../shared/services';
 import { choosePlan, findPlanUri } from '../../../shared/znodes/planUri';
@@ -42,9 +44,9 @@ async function saveIfUntitled(
   if (uri.scheme !== 'untitled') return uri;
   const { commands, workspace } = vscode;
   // In a remote window, `workspace.saveAs` finds no folders for an untitled custom editor.
-  const saved = await askFileToSave({
+  const saved = await chooseFileToSave(uri.with({ scheme: 'file' }), {
     title: l10n.t('Save the Plan First'),
-    defaultUri: uri.with({ scheme: 'file' }),
+    suffix: PLAN_SUFFIX,
   });
   if (!saved) return undefined;
   openProgressBox();
@@ -52,7 +54,7 @@ async function saveIfUntitled(
   await workspace.fs.writeFile(saved, new TextEncoder().encode(document.getText()));
   await plans.move(uri.toString(), saved.toString());
   await showOrOffer(
-    saved.fsPath,
+    workspace.asRelativePath(saved),
     async () => {
       if (findPlanUri(undefined)?.toString() === uri.toString())
         await commands.executeCommand('workbench.action.revertAndCloseActiveEditor');

@@ -3,6 +3,7 @@ import * as vscode from 'vscode';
 import { groupBy } from '../../../../domain/common/groupBy';
 import { isProblems, type Problem, type Result } from '../../../../domain/common/problem';
 import { checkWorkspacePath } from '../../../../services/files/workspacePath';
+import { toLocalPath } from '../../../shared/host/fileUri';
 import { readSmallFile } from '../../../shared/host/readSmallFile';
 import type { LocalSetup } from './choice';
 import { currentServers, dataElsewhere, type LocalServer, parseLocalServer } from './setup';
@@ -13,7 +14,9 @@ const MAX_BYTES = 1_000_000;
 /** Finds ensembles in a workspace folder: sibling `server.N` folders, each with a `zoo.cfg`. */
 export async function findSetups(folder: vscode.WorkspaceFolder): Promise<LocalSetup[]> {
   const files = await findFiles(folder, '**/server.*/zoo.cfg');
-  const read = files.map(async ({ fsPath: file }) => ({ file, server: await loadServer(file) }));
+  const read = files
+    .map(toLocalPath)
+    .map(async (file) => ({ file, server: await loadServer(file) }));
   const byFolder = groupBy(await Promise.all(read), ({ file }) => dirname(dirname(file)));
   return [...byFolder].map(([parent, found]) => {
     // If any server's config is rejected, reject the whole ensemble.
@@ -40,7 +43,7 @@ async function findFiles(folder: vscode.WorkspaceFolder, glob: string): Promise<
   const files = await vscode.workspace.findFiles(pattern, '**/node_modules/**', MAX_FILES);
   const places = await Promise.all(
     files.map((uri) =>
-      checkWorkspacePath(folder.uri.fsPath, vscode.workspace.asRelativePath(uri, false)),
+      checkWorkspacePath(toLocalPath(folder.uri), vscode.workspace.asRelativePath(uri, false)),
     ),
   );
   return files.filter((_, i) => places[i] !== 'outside');

@@ -25,6 +25,7 @@ import type { RolloutDriver } from '../../../../services/operations/rollout/driv
 import type { Resize } from '../../../../services/operations/rollout/resize';
 import { formatHost } from '../../../../zk/api/connectString';
 import { Commands } from '../../../shared/host/contributions';
+import { findLocalPath, toLocalPath } from '../../../shared/host/fileUri';
 import { offerFolder } from '../../../shared/prompts/openFolder';
 import { withProgressNotification } from '../../../shared/prompts/progress';
 import type { Services } from '../../../shared/services';
@@ -54,10 +55,10 @@ export async function runLocalEnsemble(
   }
   const own = plan && workspace.getWorkspaceFolder(plan);
   const folders = own ? [own] : (workspace.workspaceFolders ?? []);
-  const local = folders.filter(({ uri }) => uri.scheme === 'file');
-  const written = own?.uri.scheme === 'file' && plan ? await writeLocalFiles(plan, own) : undefined;
+  const local = folders.filter(({ uri }) => findLocalPath(uri) !== undefined);
+  const written = own && local.includes(own) ? await writeLocalFiles(plan, own) : undefined;
   const found = (await Promise.all(local.map(findSetups))).flat();
-  const setups = found.filter(({ folder }) => !written || folder === written.fsPath);
+  const setups = found.filter(({ folder }) => !written || folder === toLocalPath(written));
   if (setups.length === 0) {
     if (!plan && local.length > 0)
       return runLocalEnsemble(await choosePlan(undefined, ui), { ui, connections, rollouts });
@@ -248,6 +249,6 @@ const writeLines = async (folder: string, lines: readonly string[]): Promise<voi
 async function write(folder: string, name: string, text: string): Promise<void> {
   const root = vscode.workspace.getWorkspaceFolder(vscode.Uri.file(folder));
   if (!root) throw new UserError(l10n.t('{0} could not be written.', folder));
-  const base = relative(root.uri.fsPath, folder).split(sep).join('/');
+  const base = relative(toLocalPath(root.uri), folder).split(sep).join('/');
   await new WorkspaceFolder(root).write(`${base}/${name}`, text);
 }

@@ -1,13 +1,12 @@
 import * as l10n from '../../../../base/l10n';
+import { PLAN_SUFFIX, withSuffix } from '../../../../domain/common/fileSuffix';
 import type { PromptHeader } from '../../../shared/prompts/prompter';
 import type { PlanFolder, PlanWizard } from './draft';
 
-const EXTENSION = '.zkplan.json';
-
 /** Returns `stem.zkplan.json`, with a number if that file exists. */
 export async function findFreePlanPath(folder: PlanFolder, stem: string): Promise<string> {
-  let path = stem + EXTENSION;
-  for (let n = 2; (await folder.check(path)).exists; n++) path = `${stem}-${n}${EXTENSION}`;
+  let path = stem + PLAN_SUFFIX;
+  for (let n = 2; (await folder.check(path)).exists; n++) path = `${stem}-${n}${PLAN_SUFFIX}`;
   return path;
 }
 
@@ -53,13 +52,12 @@ export async function askFileName(wizard: PlanWizard, question: PromptHeader): P
   }
 }
 
-const withExtension = (text: string): string =>
-  text.trim().replace(/(\.zkplan)?(\.json)?$/, EXTENSION);
+const withExtension = (text: string): string => withSuffix(text.trim(), PLAN_SUFFIX);
 
 function validateName(text: string): string | undefined {
   const path = text.trim();
   const name = path.split('/').at(-1) ?? '';
-  if (name === '' || name === EXTENSION) return l10n.t('Enter a name.');
+  if (name === '' || name === PLAN_SUFFIX) return l10n.t('Enter a name.');
   if (/[\\:*?"<>|\p{Cc}]/u.test(path)) {
     return l10n.t(
       'A name cannot contain any of {0}. Folders are separated by /.',
