@@ -14,11 +14,6 @@ let order = 0;
 /** @param {string} suite */
 const filesOf = (suite) => SUITES.find(({ name }) => name === suite)?.files([]) ?? [];
 
-/** Unit tests that can't run on Windows: they need a POSIX shell, or compare paths with `/`. */
-const POSIX_ONLY = ['architecture', 'installZkw', 'kubernetesStages'].map(
-  (name) => `test/unit/**/${name}.test.ts`,
-);
-
 /**
  * Defines a project. `unit` has no dependencies, `integration` starts real ZooKeeper servers, and
  * `ui` drives the newest and oldest supported VS Code in a browser.
@@ -34,10 +29,7 @@ const project = (name, include, seconds, workers = 1, zookeeper) => ({
     name,
     root,
     include,
-    exclude: [
-      ...(process.env['ZKW_LONG'] ? [] : ['**/*.long.test.ts']),
-      ...(process.platform === 'win32' ? POSIX_ONLY : []),
-    ],
+    exclude: process.env['ZKW_LONG'] ? [] : ['**/*.long.test.ts'],
     testTimeout: seconds * 1000,
     hookTimeout: 120_000,
     maxWorkers: workers,

@@ -1,5 +1,4 @@
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -14,6 +13,7 @@ import type { Kazoo } from './kazoo.mjs';
 
 /** ACL permission letters in bit order. */
 const LETTERS = 'rwcda';
+const TAR_BLOCK = 512;
 
 /**
  * Fixtures of `version-2` folders written by real servers, each with the state that a client
@@ -28,7 +28,16 @@ const fixture = (name: string): string =>
 /** Extracts a fixture into a temporary folder, which the caller must remove. */
 export function unpackDataFolder(name: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'zkw-data-'));
-  execFileSync('tar', ['-xzf', fixture(`${name}.tar.gz`), '-C', folder]);
+  // Git for Windows' `tar` takes a drive letter for a host, and Wine has none. Each entry is a
+  // header with its name and octal size, then its content, both padded to blocks (POSIX's ustar).
+  let rest = gunzipSync(readFileSync(fixture(`${name}.tar.gz`)));
+  while (rest[0]) {
+    const path = rest.toString('utf8', 0, rest.indexOf(0));
+    const end = TAR_BLOCK + Number.parseInt(rest.toString('ascii', 124, 136), 8);
+    mkdirSync(join(folder, path, '..'), { recursive: true });
+    if (!path.endsWith('/')) writeFileSync(join(folder, path), rest.subarray(TAR_BLOCK, end));
+    rest = rest.subarray(Math.ceil(end / TAR_BLOCK) * TAR_BLOCK);
+  }
   return folder;
 }
 

@@ -1,4 +1,6 @@
 import { it } from 'vitest';
 
-/** Defines a test that needs permission bits or named pipes, which Windows doesn't have. */
-export const itOnPosix = it.skipIf(process.platform === 'win32');
+export const isPosix = process.platform !== 'win32';
+
+/** Defines a test of permission bits, FIFOs, signals or shell scripts, which Windows doesn't have. */
+export const itOnPosix = it.runIf(isPosix);

@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { type Dirent, readdirSync, readFileSync } from 'node:fs';
+import { basename, dirname, join, posix, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { listLeaves } from '../../src/domain/capacity/plan/paths';
@@ -46,10 +46,14 @@ interface Import {
   readonly isType: boolean;
 }
 
+/** The path within the project, with `/` on every system. */
+const pathOf = ({ parentPath, name }: Dirent): string =>
+  relative(project, join(parentPath, name)).replaceAll('\\', '/');
+
 function sourceFiles(folder: string): string[] {
   return readdirSync(join(project, folder), { withFileTypes: true, recursive: true })
     .filter((entry) => entry.isFile() && /\.tsx?$/.test(entry.name))
-    .map((entry) => relative(project, join(entry.parentPath, entry.name)));
+    .map(pathOf);
 }
 
 function importsOf(file: string): Import[] {
@@ -59,9 +63,7 @@ function importsOf(file: string): Import[] {
   );
   return [...found].map(([, type, from, dynamic]) => {
     const target = from ?? dynamic ?? '';
-    const to = target.startsWith('.')
-      ? relative(project, resolve(project, dirname(file), target))
-      : target;
+    const to = target.startsWith('.') ? posix.join(dirname(file), target) : target;
     return { from: file, to, isType: type !== undefined };
   });
 }
@@ -210,7 +212,7 @@ describe('architecture', () => {
   it('mirrors the source folders in the unit tests', () => {
     const sourceFolders = new Set(files.map((file) => dirname(file).replace(/^src\//, '')));
     const testFolders = sourceFiles('test/unit').map((file) =>
-      relative('test/unit', dirname(file)),
+      posix.relative('test/unit', dirname(file)),
     );
     const isMirror = (folder: string) =>
       folder === '' || [...sourceFolders].some((source) => `${source}/`.startsWith(`${folder}/`));
@@ -415,7 +417,7 @@ describe('architecture', () => {
       const paths = [...named].map(([, path = '']) => `/${path}`);
       const known = ['src', 'media', 'scripts', 'test', 'l10n'].flatMap((folder) =>
         readdirSync(join(project, folder), { withFileTypes: true, recursive: true }).map(
-          (entry) => `${join(entry.parentPath, entry.name)}${entry.isFile() ? '' : '/'}`,
+          (entry) => `/${pathOf(entry)}${entry.isFile() ? '' : '/'}`,
         ),
       );
       const tops = readdirSync(project).flatMap((name) => [`/${name}`, `/${name}/`]);

@@ -182,7 +182,10 @@ it.each([
   ['snapshots without logs', ['data/data/version-2/snapshot.1'], 'no transaction logs'],
 ])('a pod’s start script handles Bitnami’s layout with %s', async (_, files, expected) => {
   const cwd = await mkdtemp(join(root, 'pod-'));
-  for (const file of files) await run('install', ['-D', '/dev/null', file], { cwd });
+  for (const file of files) {
+    await mkdir(join(cwd, file, '..'), { recursive: true });
+    await writeFile(join(cwd, file), '');
+  }
   const { text } = findFile(generateFiles(plain), 'kubernetes.yml');
   const command = ['spec', 'template', 'spec', 'containers', 0, 'command', 2];
   const script = String(parseAllDocuments(text).at(-1)?.getIn(command))

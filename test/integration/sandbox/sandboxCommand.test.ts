@@ -1,12 +1,19 @@
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
+import { isPosix } from '../../tools/posix';
 import { closeAll, connected, path, until } from '../engineSupport';
 import { zkw, zkwInProcess } from '../zkwProcess';
 
 const program = fileURLToPath(new URL('../../../dist/cli.js', import.meta.url));
+
+async function expectCleanExit(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
+  child.kill(signal);
+  // On Windows, a process can't handle a signal that another one sends.
+  expect(await once(child, 'close')).toEqual(isPosix ? [0, null] : [null, signal]);
+}
 
 describe('zkw sandbox', () => {
   afterEach(closeAll);
@@ -25,8 +32,7 @@ describe('zkw sandbox', () => {
     expect(second.code).toBe(1);
     expect(second.stderr).toContain(`Port ${port} is in use`);
     await closeAll();
-    child.kill('SIGINT');
-    expect(await once(child, 'close')).toEqual([0, null]);
+    await expectCleanExit(child, 'SIGINT');
   });
 
   it('loads the sample and keeps changing it with --sample=churn', async () => {
@@ -39,8 +45,7 @@ describe('zkw sandbox', () => {
     expect(stat?.ephemeralOwner).not.toBe(0n);
     await until('something changes', () => events.length > 0);
     await closeAll();
-    child.kill('SIGTERM');
-    expect(await once(child, 'close')).toEqual([0, null]);
+    await expectCleanExit(child, 'SIGTERM');
   });
 
   it.each([['-5'], ['70000'], ['x']])('rejects %s as a port', async (port) => {

@@ -9,6 +9,7 @@ import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import { ROOT } from '../../../src/domain/znodes/path';
 import type { ZkClient } from '../../../src/zk/api/client';
 import type { ClientOptions } from '../../../src/zk/api/clientOptions';
+import { itOnPosix } from '../../tools/posix';
 import { bytes, closeAll, connected, errorOf, newClient, path, until } from '../engineSupport';
 import { startFakeServer, type FakeRequest, type FakeServer } from '../fakeServer';
 
@@ -132,7 +133,7 @@ describe('a server that grants a session and then replies only to pings', () => 
   });
 });
 
-test('fails to connect when reading a TLS file times out', { timeout: 20_000 }, async () => {
+itOnPosix('fails to connect when reading a TLS file times out', { timeout: 20_000 }, async () => {
   const folder = await mkdtemp(join(tmpdir(), 'zkw-fifo-'));
   const caFile = join(folder, 'ca.pem');
   execFileSync('mkfifo', [caFile]);

@@ -43,6 +43,7 @@ export const PROGRAMS = {
       'applications/hadoop',
       ...['cells.test: Guava', 'libraries.test: spymemcached'],
       ...['configEscaping.test: reaches Java', 'escapedValues.test: java.util'],
+      'javaValues.test',
     ],
   },
   ZooKeeper: {
@@ -197,6 +198,11 @@ export const PROGRAMS = {
     find: inShell('script --version'),
     debian: 'bsdutils',
     usedBy: ['integration/terminal'],
+  },
+  bash: {
+    find: onPath('bash'),
+    debian: 'bash',
+    usedBy: ['configEscaping.test: bash', 'configEscaping.test: start script'],
   },
   zsh: { find: onPath('zsh'), debian: 'zsh', usedBy: ['zkwTerminal.test: zsh'] },
 

@@ -1,9 +1,10 @@
 import { spawnSync } from 'node:child_process';
-import { mkdir, mkdtemp, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, realpath, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect } from 'vitest';
 import { installZkw, type ZkwInstallation } from '../../../../src/ui/terminal/installZkw';
+import { itOnPosix } from '../../../tools/posix';
 
 const NONE = { connections: [], overridden: [] };
 /** Stands in for cli.js: prints what it receives, and exits with 3. */
@@ -14,7 +15,8 @@ let root: string;
 let installation: ZkwInstallation;
 
 beforeEach(async () => {
-  root = await mkdtemp(join(tmpdir(), "zkw Ann's $HOME 张三-"));
+  // Node.js reports real paths, and the temporary folder of macOS is behind a link.
+  root = await mkdtemp(join(await realpath(tmpdir()), "zkw Ann's $HOME 张三-"));
   const [node, program] = [join(root, 'Code Helper'), join(root, '0.1.0.js')];
   await symlink(process.execPath, node);
   await writeFile(program, REPORT);
@@ -28,7 +30,7 @@ function run(bin: string, args: string[] = [], more: NodeJS.ProcessEnv = {}) {
   return { status, stderr, ...(JSON.parse(stdout || '{}') as { args?: string[]; env?: object }) };
 }
 
-it('passes on arguments and the exit code, whatever the paths contain', async () => {
+itOnPosix('passes on arguments and the exit code, whatever the paths contain', async () => {
   const args = ['set', '/a b', '', '"$x" *'];
   const connections = join(root, 'zkw/connections.json');
   const result = run(await installZkw(installation, NONE), args);
@@ -41,7 +43,7 @@ it('passes on arguments and the exit code, whatever the paths contain', async ()
   expect((await stat(connections)).mode & 0o777).toBe(0o600);
 });
 
-it('keeps the same PATH entry working across an update of the extension', async () => {
+itOnPosix('keeps the same PATH entry working across an update of the extension', async () => {
   const bin = await installZkw(installation, NONE);
   await rm(installation.program);
   expect(run(bin)).toMatchObject({
@@ -54,7 +56,7 @@ it('keeps the same PATH entry working across an update of the extension', async 
   expect(run(bin)).toMatchObject({ status: 3, file: program });
 });
 
-it('converts file paths but not znode paths in Git Bash', async () => {
+itOnPosix('converts file paths but not znode paths in Git Bash', async () => {
   const bin = await installZkw({ ...installation, isWindows: true }, NONE);
   await mkdir(join(root, 'git'));
   await writeFile(join(root, 'git/cygpath'), '#!/bin/sh\necho "C:${2#/c}"\n', { mode: 0o700 });

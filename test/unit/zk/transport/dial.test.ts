@@ -19,7 +19,7 @@ const fakeTunnel = (host: string, proxy: Server) =>
   getTunnel({
     name: `SSH to ${host}`,
     prepare: () => ({
-      command: ['sleep', '60'],
+      command: [process.execPath, '-e', 'setTimeout(() => {}, 60_000)'],
       waitForEndpoint: async () => {
         await once(proxy.listen(0, '127.0.0.1'), 'listening');
         return { host: '127.0.0.1', port: (proxy.address() as AddressInfo).port };

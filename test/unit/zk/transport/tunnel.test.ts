@@ -6,7 +6,11 @@ it('stops waiting and reports the error when the program exits', async () => {
   const tunnel = getTunnel({
     name: 'a program that ends',
     prepare: () => ({
-      command: ['sh', '-c', 'echo no such host >&2; echo debug1: exiting >&2; exit 1'],
+      command: [
+        process.execPath,
+        '-e',
+        'console.error("no such host\\ndebug1: exiting"); process.exitCode = 1',
+      ],
       waitForEndpoint: (_output, signal) => {
         over = signal;
         return new Promise(() => undefined);

@@ -5,6 +5,7 @@ import type { ConfigTarget } from '../../../../../src/domain/capacity/config/com
 import { noteText } from '../../../../../src/domain/capacity/config/common/writeResult';
 import { configChanges } from '../../../../../src/domain/capacity/config/configChanges';
 import { isProblems } from '../../../../../src/domain/common/problem';
+import { isPosix } from '../../../../tools/posix';
 import { sampleFacts } from './configSupport';
 
 const OPTIONS = {
@@ -95,7 +96,7 @@ describe('the stages of kubernetes.yml', () => {
       const next = await write(text, to);
       text = next.text;
       const isLast = stage === stages.at(-1);
-      expect(startPods(text)).toBe(stage);
+      if (isPosix) expect(startPods(text)).toBe(stage);
       expect(next.notes).toEqual([
         expect.stringContaining(`kubernetes.yml is ${isLast ? 'the last' : 'one'} stage`),
       ]);

@@ -5,6 +5,8 @@ import {
   suggestLogCommands,
 } from '../../../../../src/services/health/check/serverLogs';
 
+const NODE = `'${process.execPath}'`;
+
 const read = async (origin: string, options: Partial<ServerLogOptions> = {}) =>
   (
     await prepareServerLogs({
@@ -21,18 +23,22 @@ it('runs only for plain hosts that the user named or confirmed', async () => {
     address: `${host}:2181`,
     id,
   }));
-  const { logs, gaps } = await read('echo {host}', { members, confirm });
+  const { logs, gaps } = await read(`${NODE} -p 'process.argv[1]' {host}`, { members, confirm });
   expect(confirm.mock.calls).toEqual([[['zk2', 'zk3']]]);
   expect(logs.map(({ file }) => file)).toEqual(['zk1', 'zk2']);
   expect(gaps).toHaveLength(2);
 });
 
 it.each([
-  ['sh -c "sleep 60" {host}', 50, 'finish in time'],
-  ['yes {host}', 30_000, 'printed too much'],
-  ['echo {id}', 30_000, 'ID is unknown'],
-])('says why %s gives no log', async (command, timeoutMs, reason) => {
-  expect((await read(command, { timeoutMs })).gaps[0]?.reason).toContain(reason);
+  [`-e 'setTimeout(Date, 60000)' {host}`, 50, 'finish in time'],
+  [
+    `-e 'const print = () => process.stdout.write("y".repeat(1e6), print); print()' {host}`,
+    30_000,
+    'printed too much',
+  ],
+  ['-p {id}', 30_000, 'ID is unknown'],
+])('says why node %s gives no log', async (args, timeoutMs, reason) => {
+  expect((await read(`${NODE} ${args}`, { timeoutMs })).gaps[0]?.reason).toContain(reason);
 });
 
 it.each([

@@ -92,5 +92,7 @@ it('refuses shell operators, which would stop a server and never start it', () =
 });
 
 it('says so if the program does not exist', async () => {
-  await expect(act('no-such-program {id}', 'zk1')).rejects.toThrow(/failed: .*ENOENT/);
+  await expect(act('no-such-program {id}', 'zk1')).rejects.toThrow(
+    /failed: .*no-such-program (ENOENT|was not found)/,
+  );
 });

@@ -81,7 +81,9 @@ describe('opening a file', () => {
     ['a late duplicate', '/b: 1\n/a: 1\n# ephemeral: /b\n', '/b appears twice'],
   ])('rejects a file that contains %s', async (_, content, message) => {
     const file = await write('a.yaml', content);
-    await expect(openTree(file)).rejects.toThrow(new RegExp(`^${file}: .*${message}`));
+    const opened = openTree(file);
+    await expect(opened).rejects.toThrow(`${file}: `);
+    await expect(opened).rejects.toThrow(message);
   });
 
   itOnPosix('checks a pipe too, although it can be read only once', async () => {

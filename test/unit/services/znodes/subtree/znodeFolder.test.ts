@@ -12,7 +12,7 @@ import { openTree } from '../../../../../src/services/znodes/subtree/openTree';
 import { writeFolder } from '../../../../../src/services/znodes/subtree/znodeFolder';
 import { NULL_DATA } from '../../../../../src/zk/wire/nullData';
 import { effort } from '../../../../tools/long';
-import { itOnPosix } from '../../../../tools/posix';
+import { isPosix, itOnPosix } from '../../../../tools/posix';
 import { anyCharacter } from '../../../anyCharacter';
 import { ANN, OPEN, readSaved, stream, summarize, useTemporaryFolder, znode } from './savedTrees';
 
@@ -86,9 +86,12 @@ describe('a folder export', () => {
       throw new Error('connection lost');
     }
     await expect(writeFolder(at('out'), broken())).rejects.toThrow('connection lost');
-    const level = `/${'x'.repeat(200)}`;
-    const deep = Array.from({ length: 30 }, (_, i) => znode(level.repeat(i) || '/', ''));
-    await expect(writeFolder(at('out'), stream(deep))).rejects.toThrow('Export to a YAML file');
+    // This exceeds PATH_MAX. Windows can store it.
+    if (isPosix) {
+      const level = `/${'x'.repeat(200)}`;
+      const deep = Array.from({ length: 30 }, (_, i) => znode(level.repeat(i) || '/', ''));
+      await expect(writeFolder(at('out'), stream(deep))).rejects.toThrow('Export to a YAML file');
+    }
     expect(await readdir(at(''), { recursive: true })).toEqual(kind === 'empty' ? ['out'] : []);
   });
 
@@ -164,7 +167,7 @@ describe('a plain folder', () => {
   it.each([
     [[], 'contains no znodes'],
     [['.git/HEAD', '.gitkeep'], 'contains no znodes'],
-    [['a\nb'], 'is not a valid znode name. ZooKeeper does not allow control characters'],
+    [['a\x7fb'], 'is not a valid znode name. ZooKeeper does not allow control characters'],
     [['_znode', 'zknode.data'], 'are for the same znode'],
     [['a:b', 'a%3ab'], 'are for the same znode'],
   ])('is rejected if it contains the files %j', async (files, message) => {

@@ -10,6 +10,7 @@ import { configChanges } from '../../../../../../src/domain/capacity/config/conf
 import type { PlanFacts } from '../../../../../../src/domain/capacity/report/plan';
 import { isProblems } from '../../../../../../src/domain/common/problem';
 import { effort } from '../../../../../tools/long';
+import { isPosix, itOnPosix } from '../../../../../tools/posix';
 import { sampleFacts } from '../configSupport';
 
 const small = sampleFacts('cache', { voters: 3 });
@@ -135,9 +136,11 @@ describe('a file that is merged by key', () => {
       expect.stringContaining('6144 MiB, which doesn’t fit'),
     ]);
     const script = `${read('java.env')}\necho $ZK_SERVER_HEAP $SERVER_JVMFLAGS`;
-    expect(execFileSync('bash', ['-c', script], { encoding: 'utf8' })).toMatch(
-      /^6144 -Djute.maxbuffer=0x400000 /,
-    );
+    if (isPosix) {
+      expect(execFileSync('bash', ['-c', script], { encoding: 'utf8' })).toMatch(
+        /^6144 -Djute.maxbuffer=0x400000 /,
+      );
+    }
     for (const [path, ...texts] of [
       ['zoo.cfg', '\ndataDir=/srv/zk/data\n', '\ndataLogDir=/wal\n', '\ninitLimit=300\n'],
       ['PLAN.md', '/srv/zk/data', '/wal', '| 6144 MiB', 'initLimit=300', 'maxbuffer=4194304'],
@@ -173,13 +176,16 @@ describe('a file that is merged by key', () => {
     expect([...files.values()].join('')).toBe(first);
   });
 
-  it.each(['-Dmine', '$SERVER_JVMFLAGS -Dmine'])('warns if "%s" drops our flags', async (own) => {
-    const { files, read, write } = await createFolder(small, ['java']);
-    files.set('java.env', `${read('java.env')}SERVER_JVMFLAGS="${own}"\n`);
-    const { notes } = await write(small);
-    const flags = execFileSync('bash', ['-c', `${read('java.env')}\necho $SERVER_JVMFLAGS`]);
-    expect(notes.join().includes('ExitOnOutOfMemory')).toBe(!flags.includes('ExitOnOutOfMemory'));
-  });
+  itOnPosix.each(['-Dmine', '$SERVER_JVMFLAGS -Dmine'])(
+    'warns if "%s" drops our flags',
+    async (own) => {
+      const { files, read, write } = await createFolder(small, ['java']);
+      files.set('java.env', `${read('java.env')}SERVER_JVMFLAGS="${own}"\n`);
+      const { notes } = await write(small);
+      const flags = execFileSync('bash', ['-c', `${read('java.env')}\necho $SERVER_JVMFLAGS`]);
+      expect(notes.join().includes('ExitOnOutOfMemory')).toBe(!flags.includes('ExitOnOutOfMemory'));
+    },
+  );
 
   it.each([2181, 2182])('warns if clientPort=%i contradicts the server lines', async (port) => {
     const { files, read, write } = await createFolder(small, ['zoo']);
