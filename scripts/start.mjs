@@ -193,6 +193,7 @@ async function desktopWindow() {
     const env = cleanEnvironment();
     const desktop = await startDesktop({ code, env, extensions: EXTENSIONS, ...options });
     lifetime.own(desktop.stop);
+    await desktop.launched;
     return { address: 'in the window that opens', failed: desktop.failed };
   };
 }

@@ -4,14 +4,28 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 
 /**
- * Runs a program that npm installed, or npm itself. Rejects unless it exits with 0.
+ * Says how to start a program that is a batch file on Windows, such as `npm` or `code`. Only the
+ * shell can start those.
  * @param {string} program
  * @param {string[]} args without double quotes or percent signs
+ * @returns {{ program: string, args: string[], shell: boolean }} for `spawn` or `execFile`
+ */
+export function launcherCommand(program, args) {
+  if (process.platform !== 'win32') return { program, args, shell: false };
+  // Backslashes at the end are doubled, or the last one would escape the closing quote.
+  const words = [program, ...args].map((word) =>
+    /^\w+$/.test(word) ? word : `"${word.replace(/\\+$/, '$&$&')}"`,
+  );
+  return { program: words.join(' '), args: [], shell: true };
+}
+
+/**
+ * Runs a program such as npm, or one that npm installed. Rejects unless it exits with 0.
+ * @param {string} name
+ * @param {string[]} words its arguments, without double quotes or percent signs
  * @param {{ cwd?: string, env?: NodeJS.ProcessEnv, timeout?: number }} [options]
  */
-export function run(program, args, options = {}) {
-  if (process.platform !== 'win32') return promisify(execFile)(program, args, options);
-  // On Windows these programs are .cmd files, which only the shell can start.
-  const line = [program, ...args].map((word) => (/^\w+$/.test(word) ? word : `"${word}"`));
-  return promisify(execFile)(line.join(' '), [], { ...options, shell: true });
+export function run(name, words, options = {}) {
+  const { program, args, shell } = launcherCommand(name, words);
+  return promisify(execFile)(program, args, { ...options, shell, maxBuffer: 1 << 26 });
 }

@@ -33,8 +33,9 @@ async function useInstalled(prefix) {
   const [bin, lib] = process.platform === 'win32' ? ['', ''] : ['bin', 'lib'];
   const installed = join(prefix, lib, 'node_modules/zookeeper-workbench');
   const read = (/** @type {string} */ file) => readFile(join(installed, file), 'utf8');
-  // The journal goes into the prefix, and the user's saved connections are ignored.
-  const state = { XDG_STATE_HOME: prefix, ZKW_CONNECTIONS: undefined };
+  // The user's journal and saved connections are left alone. The journal's folder, `zkw`, can't be
+  // directly in the prefix, where npm puts a launcher of that name on Windows.
+  const state = { XDG_STATE_HOME: join(prefix, 'state'), ZKW_CONNECTIONS: undefined };
   /** @param {string[]} args */
   const zkw = async (args, variables = {}) => {
     const env = { ...process.env, ...state, LC_ALL: 'C', ...variables };

@@ -3,7 +3,8 @@
 export const USAGE = `npm start -- [options]
   Starts a sandbox with sample data and a VS Code with this extension, and prints the addresses.
   --real       a real ZooKeeper, from Debian's packages, instead of the sandbox in memory
-  --desktop    an extension development host of the VS Code that "code" starts, not one for the browser
+  --desktop    an extension development host of the VS Code that "code" starts, not one for the browser;
+               always so on Windows
   --port N     port of the workbench; a free one by default
   --no-churn   keeps the sample's members and configs from changing
   --help       this text`;
@@ -25,7 +26,9 @@ export class UsageError extends Error {}
  * @returns {StartArguments}
  */
 export function parseStartArguments(argv) {
-  const args = { real: false, desktop: false, churn: true, help: false, port: 0 };
+  // The browser's VS Code and the real server are started with POSIX programs.
+  const isWindows = process.platform === 'win32';
+  const args = { real: false, desktop: isWindows, churn: true, help: false, port: 0 };
   const words = argv.flatMap((word) => (word.startsWith('--port=') ? word.split('=') : [word]));
   for (let i = 0; i < words.length; i++) {
     const word = words[i];
@@ -36,6 +39,8 @@ export function parseStartArguments(argv) {
     else if (word === '--port') args.port = parsePort(words[++i]);
     else throw new UsageError(`There is no option ${word}.`);
   }
+  if (isWindows && (args.real || args.port))
+    throw new UsageError('--real and --port need Linux, macOS or WSL.');
   if (args.desktop && args.port) throw new UsageError('--port is for the browser, not --desktop.');
   return args;
 }

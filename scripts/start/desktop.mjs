@@ -5,20 +5,25 @@ import { spawn } from 'node:child_process';
 import { access, constants, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { launcherCommand } from '../release/run.mjs';
 
 const STARTUP_MS = 10_000;
+const isWindows = process.platform === 'win32';
 
 /** @returns {Promise<string>} the path of `code` */
 export async function findCode() {
   for (const folder of (process.env['PATH'] ?? '').split(delimiter).filter(Boolean)) {
-    const path = join(folder, 'code');
+    const path = join(folder, isWindows ? 'code.cmd' : 'code');
     const exists = await access(path, constants.X_OK).then(
       () => true,
       () => false,
     );
     if (exists) return path;
   }
-  throw new Error('--desktop needs "code" on the PATH (VS Code: Shell Command: Install code).');
+  const remedy = isWindows
+    ? 'Install VS Code with "Add to PATH", and open a new terminal.'
+    : 'In VS Code, run "Shell Command: Install code".';
+  throw new Error(`"code" is not on PATH. ${remedy}`);
 }
 
 /**
@@ -29,31 +34,34 @@ export async function findCode() {
  * @param {string} window.userDataDir a new folder, to isolate this instance from the user's own
  * @param {Record<string, unknown>} window.settings
  * @param {NodeJS.ProcessEnv} window.env
- * @returns {Promise<{ failed: Promise<never>, stop: () => Promise<void> }>}
+ * @returns {Promise<{ launched: Promise<unknown>, failed: Promise<never>, stop: () => Promise<void> }>}
  */
 export async function startDesktop({ code, extensions, workspace, userDataDir, settings, env }) {
   await mkdir(join(userDataDir, 'User'), { recursive: true });
   await writeFile(join(userDataDir, 'User', 'settings.json'), JSON.stringify(settings, null, 2));
   const flags = ['--new-window', '--skip-release-notes'];
   if (process.getuid?.() === 0) flags.push('--no-sandbox'); // it refuses to run as root otherwise
-  const child = spawn(
-    code,
-    [
-      ...extensions.map((path) => `--extensionDevelopmentPath=${path}`),
-      `--user-data-dir=${userDataDir}`,
-      `--extensions-dir=${join(userDataDir, 'extensions')}`,
-      ...flags,
-      workspace,
-    ],
-    { detached: true, env, stdio: ['ignore', 'ignore', 'pipe'] },
-  );
+  const { program, args, shell } = launcherCommand(code, [
+    ...extensions.map((path) => `--extensionDevelopmentPath=${path}`),
+    `--user-data-dir=${userDataDir}`,
+    `--extensions-dir=${join(userDataDir, 'extensions')}`,
+    ...flags,
+    workspace,
+  ]);
+  // Windows has no process groups to kill, and a detached shell can open a console of its own.
+  const child = spawn(program, args, {
+    shell,
+    detached: !isWindows,
+    env,
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
   const started = Date.now();
   let errorMessage = '';
   child.stderr.on('data', (data) => (errorMessage += data));
   /** @type {Promise<never>} */
   const failed = new Promise((_, reject) => {
     child.once('error', (error) => reject(new Error(`"code" did not start: ${error.message}`)));
-    child.once('exit', (status) => {
+    child.once('close', (status) => {
       const said = errorMessage.trim().split('\n').at(-1);
       if (status !== 0 && status !== null) reject(new Error(`"code" failed (${status}): ${said}`));
     });
@@ -71,7 +79,11 @@ export async function startDesktop({ code, extensions, workspace, userDataDir, s
     for (let i = 0; pid && isAlive(pid) && i < 30; i++) await sleep(100);
     if (pid && isAlive(pid)) kill(pid, 'SIGKILL');
   };
-  return { failed, stop };
+  const succeeded = new Promise((resolve) =>
+    child.once('exit', (status) => status === 0 && resolve(status)),
+  );
+  // A launcher may also run for as long as its window is open.
+  return { launched: Promise.race([succeeded, failed, sleep(STARTUP_MS)]), failed, stop };
 }
 
 /** @param {string} userDataDir */

@@ -31,12 +31,14 @@ export class Lifetime {
 
   /** @param {string} folder holds temporary files and is removed on shutdown */
   constructor(folder) {
-    this.#guard = spawn('/bin/sh', ['-c', GUARD, 'guard', folder], {
-      detached: true,
-      stdio: ['pipe', 'ignore', 'ignore'],
-    });
-    this.#guard.on('error', () => {}); // without /bin/sh, we only lose the cleanup after a crash
-    this.#guard.unref();
+    if (process.platform !== 'win32') {
+      this.#guard = spawn('/bin/sh', ['-c', GUARD, 'guard', folder], {
+        detached: true,
+        stdio: ['pipe', 'ignore', 'ignore'],
+      });
+      this.#guard.on('error', () => {}); // without /bin/sh, we only lose the cleanup after a crash
+      this.#guard.unref();
+    }
     this.interrupted = new Promise((resolve) => {
       // Keep the handlers registered, because npm forwards the terminal's Ctrl-C a second time.
       for (const signal of SIGNALS) process.on(signal, () => resolve(signal));
@@ -60,7 +62,7 @@ export class Lifetime {
    * @param {number} group
    */
   guard(group) {
-    this.#guard.stdin.write(`${group}\n`);
+    this.#guard?.stdin.write(`${group}\n`);
   }
 
   /** Runs all cleanup callbacks, with a timeout. */
@@ -69,8 +71,8 @@ export class Lifetime {
     const late = sleep(STOP_MS, 'late');
     const outcome = await Promise.race([this.#endAll(), late]);
     await killInstallers();
-    if (outcome === 'late') this.#guard.stdin.end();
-    else this.#guard.kill('SIGKILL');
+    if (outcome === 'late') this.#guard?.stdin.end();
+    else this.#guard?.kill('SIGKILL');
   }
 
   async #endAll() {

@@ -39,7 +39,9 @@ export async function startSample(connectString, churn) {
 /** @param {string[]} args a program in `dist/` and its arguments */
 function start([file = '', ...args]) {
   const child = spawn(process.execPath, [DIST + file, ...args], {
-    detached: true, // keeps Ctrl-C from reaching the child; we stop it ourselves
+    // This keeps Ctrl-C from reaching the child, which we stop ourselves. Windows has no guard
+    // (see lifetime.mjs), but ends an attached child with its parent.
+    detached: process.platform !== 'win32',
     stdio: ['pipe', 'pipe', 'pipe'],
   });
   let errorMessage = '';

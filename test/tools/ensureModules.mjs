@@ -1,17 +1,16 @@
 // @ts-check
 /**
- * Installs node_modules on demand. This file imports only Node built-ins, because it must run in a
+ * Installs node_modules on demand. This file imports no packages, because it must run in a
  * fresh clone.
  */
 
-import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
+import { run } from '../../scripts/release/run.mjs';
+import { npmReason } from './vscode/npm.mjs';
 
-const run = promisify(execFile);
 const PROJECT = fileURLToPath(new URL('../../', import.meta.url));
 const LOCK = 'package-lock.json';
 /** npm writes this file last, so it is missing after an interrupted install. */
@@ -33,14 +32,9 @@ export async function ensureModules(project = PROJECT) {
     .digest('hex');
   if (await isCurrent(project, hash)) return;
   try {
-    const shell = process.platform === 'win32'; // npm is a .cmd file there
-    await run('npm', ['ci', '--no-audit', '--no-fund'], {
-      cwd: project,
-      maxBuffer: 1 << 26,
-      shell,
-    });
+    await run('npm', ['ci', '--no-audit', '--no-fund'], { cwd: project });
   } catch (error) {
-    throw new Error(`npm ci failed: ${reason(error)}`, { cause: error });
+    throw new Error(`npm ci failed: ${npmReason(error)}`, { cause: error });
   }
   await writeFile(join(project, STAMP), hash);
 }
@@ -63,16 +57,4 @@ function modified(path) {
     ({ mtimeMs }) => mtimeMs,
     () => undefined,
   );
-}
-
-/**
- * Extracts the relevant line from npm's error output.
- * @param {unknown} error
- */
-function reason(error) {
-  const { stderr = '', message = String(error) } = /** @type {any} */ (error);
-  const lines = String(stderr)
-    .split('\n')
-    .filter((line) => /^npm error (?!code|errno|syscall|A complete log)./.test(line));
-  return lines[0]?.replace('npm error ', '') ?? message.split('\n')[0];
 }

@@ -60,10 +60,11 @@ async function prepare(run) {
  * @returns {Promise<Result>}
  */
 async function runSuite({ name, suite, filters }, missing, isKept) {
-  const { program, args, env = {} } = suite.command(filters);
+  const { program, args, shell = false, env = {} } = suite.command(filters);
   console.log(isKept ? `${clock()} ${name} begins` : title(name));
   const child = spawn(program, args, {
     cwd: PROJECT,
+    shell,
     stdio: ['ignore', isKept ? 'pipe' : 'inherit', isKept ? 'pipe' : 'inherit'],
     env: { ...process.env, ...env, ZKW_MISSING: Object.keys(missing).join() },
   });

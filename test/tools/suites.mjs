@@ -7,6 +7,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { launcherCommand } from '../../scripts/release/run.mjs';
 import { countHostTests } from './countHostTests.mjs';
 import { listNeeds } from './programs/needs.mjs';
 
@@ -59,7 +60,7 @@ export const UI_FEATURES = [
  * @property {Failure[]} failures
  */
 /** @typedef {import('./programs/programs.mjs').ProgramName} ProgramName */
-/** @typedef {{ program: string, args: string[], env?: Record<string, string> }} Command */
+/** @typedef {{ program: string, args: string[], shell?: boolean, env?: Record<string, string> }} Command */
 
 /**
  * @typedef {object} Suite
@@ -120,7 +121,7 @@ function check(name, command) {
     needsBuild: false,
     files: () => [],
     programs: () => [],
-    command: () => ({ program: 'npm', args: command.split(' ') }),
+    command: () => launcherCommand('npm', command.split(' ')),
     result: (code) => (code === 0 ? { ...NOTHING, passed: 1 } : broken()),
   };
 }

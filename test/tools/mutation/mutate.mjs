@@ -12,11 +12,12 @@
  * covers every result on record for the area or sample. Reports are in `test/output/mutation/`.
  */
 
-import { execFile, execFileSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, matchesGlob, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { parseArgs, promisify } from 'node:util';
+import { parseArgs } from 'node:util';
+import { run } from '../../../scripts/release/run.mjs';
 import { cached } from '../cache.mjs';
 import { ensureModules } from '../ensureModules.mjs';
 import { AREAS } from './areas.mjs';
@@ -56,8 +57,7 @@ await ensureModules();
 const tools = await cached('stryker', PACKAGES.join(' '), 'StrykerJS', async (folder) => {
   const flags = ['--ignore-scripts', '--legacy-peer-deps', '--no-audit', '--no-fund'];
   writeFileSync(join(folder, 'package.json'), '{}');
-  const shell = process.platform === 'win32'; // npm is a .cmd file there
-  await promisify(execFile)('npm', ['install', ...flags, ...PACKAGES], { cwd: folder, shell });
+  await run('npm', ['install', ...flags, ...PACKAGES], { cwd: folder });
 });
 mkdirSync(OUTPUT, { recursive: true });
 const scores = [...selection].map(([area, patterns]) => {

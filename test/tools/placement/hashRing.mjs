@@ -1,12 +1,11 @@
 // @ts-check
 
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
+import { run } from '../../../scripts/release/run.mjs';
 
 const VERSION = '3.2.0';
 const FOLDER = fileURLToPath(new URL(`../../output/hashring-${VERSION}`, import.meta.url));
@@ -22,7 +21,7 @@ export async function ensureHashRing() {
     // Without its own package.json, npm would install into the enclosing project.
     await writeFile(join(FOLDER, 'package.json'), JSON.stringify({ private: true }));
     const flags = ['--ignore-scripts', '--no-audit', '--no-fund', '--package-lock'];
-    await promisify(execFile)('npm', ['install', ...flags, `hashring@${VERSION}`], { cwd: FOLDER });
+    await run('npm', ['install', ...flags, `hashring@${VERSION}`], { cwd: FOLDER });
   }
   return createRequire(join(FOLDER, 'package.json'))('hashring');
 }

@@ -48,6 +48,8 @@ async function installMissing(names) {
 
 /** Returns how to get a program, or undefined if it is there. @param {ProgramName} name */
 function check(name) {
+  // The helpers find, guard and stop their programs with a POSIX shell and signals.
+  if (process.platform === 'win32') return Promise.resolve('run these tests in WSL');
   const { find, debian, hint } = programs[name];
   const ways = [hint, debian && `apt-get install ${debian}`].filter(Boolean).join(', or ');
   return find().then(

@@ -1,12 +1,9 @@
 // @ts-check
 /** The npm commands that the installer uses. */
 
-import { execFile } from 'node:child_process';
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
-
-const run = promisify(execFile);
+import { run } from '../../../scripts/release/run.mjs';
 
 /**
  * Fetches one package, checked against the registry's hash, and unpacks a part of it.
@@ -39,7 +36,7 @@ export async function installModules(folder) {
  * @param {string} cwd
  */
 async function npm(args, cwd) {
-  await run('npm', [...args, '--no-audit', '--no-fund'], { cwd, maxBuffer: 1 << 26 });
+  await run('npm', [...args, '--no-audit', '--no-fund'], { cwd });
 }
 
 /**
