@@ -9,6 +9,7 @@ import { parseHosts } from '../../domain/capacity/config/common/servers';
 import { contradictsPlan, noteText } from '../../domain/capacity/config/common/writeResult';
 import { configChanges, findEnsembleName } from '../../domain/capacity/config/configChanges';
 import { findTargets } from '../../domain/capacity/config/folderTargets';
+import { withGitAttributes } from '../../domain/capacity/config/gitAttributes';
 import type { FileChange } from '../../domain/capacity/config/merge/merge';
 import { findOtherPlan } from '../../domain/capacity/config/planFolder';
 import type { PlanInput } from '../../domain/capacity/inputs/inputFields';
@@ -102,14 +103,15 @@ export async function writePlanFiles(
     );
     return EXIT.failed;
   }
-  for (const change of changes) {
+  const files = await withGitAttributes(changes, (paths) => readAll(folder, paths));
+  for (const change of files) {
     if (change.kind !== 'unchanged') {
       const path = join(folder, change.path);
       await mkdir(dirname(path), { recursive: true });
       await writeFile(path, change.text);
     }
   }
-  await write(changes.map((change) => formatStatus(change, json)).join(''));
+  await write(files.map((change) => formatStatus(change, json)).join(''));
   const missed = describeMissedGoals(facts.plan);
   for (const line of missed) printError(`${planPath}: ${line}`);
   for (const note of notes) printError(noteText(note));
@@ -197,6 +199,8 @@ async function printDifferences(
     const isOrder = change.path === 'PLAN.md' && change.kind === 'changed' && !targets;
     const compared = (text = ''): string => (isOrder ? findOrder(text) : text);
     const lines = differingLines(compared(texts.get(change.path)), compared(change.text));
+    if (texts.get(change.path)?.includes('\r'))
+      lines.unshift('- CRLF line endings', '+ LF line endings');
     if (lines.length === 0 && change.kind !== 'edited') continue;
     code = EXIT.failed;
     await write(formatStatus(change, json, lines));

@@ -1,6 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { lstat, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { codeOf } from '../../base/assert';
 import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 
@@ -31,8 +33,23 @@ export async function writeFileAtomically(
   const temporary = temporaryPath(file);
   try {
     await writeFile(temporary, text, { ...NEW_PRIVATE_FILE, mode, flush: true });
-    await rename(temporary, file);
+    await moveIntoPlace(temporary, file);
   } finally {
     await rm(temporary, { force: true });
   }
+}
+
+const RETRY_DELAYS_MS = [20, 100, 400, 1_500, 3_000];
+
+/** Renames what was just written. On Windows, it waits up to 5 s for a virus scanner to close it. */
+export async function moveIntoPlace(temporary: string, path: string): Promise<void> {
+  for (const delayMs of process.platform === 'win32' ? RETRY_DELAYS_MS : []) {
+    try {
+      return await rename(temporary, path);
+    } catch (error) {
+      if (!['EPERM', 'EACCES', 'EBUSY'].includes(String(codeOf(error)))) throw error;
+      await setTimeout(delayMs);
+    }
+  }
+  await rename(temporary, path);
 }

@@ -32,6 +32,7 @@ describe('zkw plan --write', () => {
         'java.env',
         'cache-zookeeper.service',
         'PLAN.md',
+        '.gitattributes',
       ].map((path) => `new\t${path}`),
     );
     expect(await readFile(join(root, 'new/zoo.cfg'), 'utf8')).toContain('\nserver.3=zk3:2888:');
@@ -42,8 +43,12 @@ describe('zkw plan --write', () => {
   it('writes the files of the plan’s deployment, also after that changes', async () => {
     const filesFor = async (runsOn: string) =>
       (await writeOwn('moved', { ensemble: { runsOn } })).stdout;
-    expect(await filesFor('compose')).toBe('new\tdocker-compose.yml\nnew\tPLAN.md\n');
-    expect(await filesFor('kubernetes')).toBe('new\tkubernetes.yml\nchanged\tPLAN.md\n');
+    expect(await filesFor('compose')).toBe(
+      'new\tdocker-compose.yml\nnew\tPLAN.md\nnew\t.gitattributes\n',
+    );
+    expect(await filesFor('kubernetes')).toBe(
+      'new\tkubernetes.yml\nchanged\tPLAN.md\nchanged\t.gitattributes\n',
+    );
     expect(await filesFor('machines')).toMatch(/^new\tzoo\.cfg\n/);
   });
 
@@ -169,7 +174,7 @@ describe('zkw plan --write', () => {
     const again = await write(target, `--write=${target}`);
     const other = target === 'prometheus' ? 'prometheus-scrape.yml' : 'PLAN.md';
     expect(again).toMatchObject({
-      stdout: `unchanged\t${path}\nunchanged\t${other}\n`,
+      stdout: `unchanged\t${path}\nunchanged\t${other}\nunchanged\t.gitattributes\n`,
       stderr: '',
     });
     const renamed = await write(target, '--write=compose', '--name', 'shop');
@@ -180,7 +185,9 @@ describe('zkw plan --write', () => {
     await mkdir(join(root, 'named'));
     await writeFile(join(root, 'named/cache.service'), '[Service]\n');
     const { stdout } = await write('named', '--write=systemd,pool');
-    expect(stdout).toBe('new\tcache-zookeeper.service\nnew\tpool/cache.twemproxy.yml\n');
+    expect(stdout).toBe(
+      'new\tcache-zookeeper.service\nnew\tpool/cache.twemproxy.yml\nnew\t.gitattributes\n',
+    );
   });
 
   it('adds voters to container configs one at a time and explains why', async () => {
@@ -200,7 +207,8 @@ describe('zkw plan --write', () => {
     expect(second.stderr).toContain('goes from 4 to 5 voters: apply it only after');
     expect(second.stderr).toContain('kubernetes.yml is the last stage');
     expect(await grow()).toMatchObject({
-      stdout: 'unchanged\tdocker-compose.yml\nunchanged\tkubernetes.yml\nunchanged\tPLAN.md\n',
+      stdout:
+        'unchanged\tdocker-compose.yml\nunchanged\tkubernetes.yml\nunchanged\tPLAN.md\nunchanged\t.gitattributes\n',
       stderr: '',
     });
   });

@@ -156,12 +156,12 @@ export const plans = (scene: () => Pick<Scene, 'workbench'>) =>
 
     longIt('generates config files by keyboard and reverts them all with one undo', async () => {
       const { quickInput, page } = workbench;
-      const own = '# ours\nssl.clientAuth=want\n';
+      const own = '# ours\r\nssl.clientAuth=want\r\n';
       await rm(file('queue.zkconfig'), { recursive: true });
       await mkdir(file('queue.zkconfig'));
       await writeFile(file('queue.zkconfig/zoo.cfg'), own);
       await workbench.run(CONFIG_COMMAND);
-      await quickInput.option('Write 7 files').waitFor();
+      await quickInput.option('Write 8 files').waitFor();
       const shown = page.locator('.tab', { hasText: /planned/i });
       await shown.first().waitFor();
       expect(await text('queue.zkconfig/zoo.cfg')).toBe(own);
@@ -236,7 +236,7 @@ export const plans = (scene: () => Pick<Scene, 'workbench'>) =>
         .getByText(/^Load: watched for only/)
         .waitFor();
       await button('Write Config Files…').click();
-      await workbench.quickInput.pick('Write 4 files');
+      await workbench.quickInput.pick('Write 5 files');
       await closeSummary();
       await expect
         .poll(() => text('local-ensemble.zkconfig/zoo.cfg'))

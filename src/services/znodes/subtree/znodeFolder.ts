@@ -3,7 +3,7 @@
  * a file, and one with children is a folder with its value in `_znode`. See also `folderManifest.ts`.
  */
 
-import { appendFile, lstat, mkdir, open, readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { appendFile, lstat, mkdir, open, readdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { codeOf } from '../../../base/assert';
 import * as l10n from '../../../base/l10n';
@@ -11,7 +11,7 @@ import { UserError } from '../../../base/userError';
 import { isPublicAcl } from '../../../domain/znodes/acl';
 import { baseName, isWithin, parentPath, ROOT, type ZPath } from '../../../domain/znodes/path';
 import { NULL_DATA } from '../../../zk/wire/nullData';
-import { NEW_PRIVATE_FILE, temporaryPath } from '../../files/privateFile';
+import { moveIntoPlace, NEW_PRIVATE_FILE, temporaryPath } from '../../files/privateFile';
 import { Ancestors } from './ancestors';
 import type { TreeZnode } from './difference';
 import { toExportRecord } from './exportRecord';
@@ -24,6 +24,7 @@ import {
 } from './folderManifest';
 
 const PRIVATE_FOLDER = { mode: 0o700 } as const;
+const GIT_ATTRIBUTES = '# These are znode values, so Git must keep their line endings.\n* -text\n';
 
 /** Returns whether the folder exists. Rejects unless it is new or empty. */
 async function checkExportFolder(folder: string): Promise<boolean> {
@@ -58,7 +59,7 @@ export async function writeFolder(
       created.push(root);
     }
     await fill(root, znodes, origin, (path) => created.push(path));
-    if (!exists) await rename(root, target);
+    if (!exists) await moveIntoPlace(root, target);
   } catch (error) {
     // Delete the manifest last: while it exists, it marks the export as unfinished.
     for (const path of created.toReversed()) await rm(path, { recursive: true, force: true });
@@ -87,6 +88,7 @@ async function fill(
   };
   const manifest = join(root, MANIFEST_FILE);
   await create(manifest, Buffer.from(MANIFEST_START));
+  await create(join(root, '.gitattributes'), Buffer.from(GIT_ATTRIBUTES));
   const lines: (string | undefined)[] = [];
   const written: ZPath[] = [];
   const ancestors = new Ancestors();

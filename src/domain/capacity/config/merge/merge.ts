@@ -4,21 +4,17 @@ import { mergeKeys } from './mergeKeys';
 import { mergeVariables } from './mergeVariables';
 
 /**
- * Merges a generated file into the existing text. Preserves the user's edits, line endings and byte
- * order mark, and is idempotent. Returns undefined if the file can't be written without losing
- * an edit.
+ * Merges a generated file into the existing text. Preserves the user's edits and byte order mark,
+ * and is idempotent. Lines end with LF, because a shell would take a CR for part of a value. Returns
+ * undefined if the file can't be written without losing an edit.
  */
 export function merge(existing: string | undefined, generated: ConfigFile): string | undefined {
   const { text, merge: how } = generated;
   if (existing === undefined || (existing.trim() === '' && how.kind !== 'whole')) return text;
   const mark = existing.startsWith('\ufeff') ? '\ufeff' : '';
-  const lineEnd = existing.includes('\r\n') ? '\r\n' : '\n';
   const now = existing.slice(mark.length).replace(/\r\n?/g, '\n');
   const merged = mergeText(now, text, how);
-  if (merged === undefined) return undefined;
-  // If nothing changed, return the original so that mixed line endings are not normalized.
-  if (merged === now) return existing;
-  return mark + (lineEnd === '\n' ? merged : merged.replace(/\n/g, lineEnd));
+  return merged === undefined ? undefined : mark + merged;
 }
 
 function mergeText(now: string, text: string, how: ConfigFile['merge']): string | undefined {

@@ -6,6 +6,7 @@ import {
   type ConfigChanges,
   configChanges,
 } from '../../../../domain/capacity/config/configChanges';
+import { withGitAttributes } from '../../../../domain/capacity/config/gitAttributes';
 import type { FileChange } from '../../../../domain/capacity/config/merge/merge';
 import { findOtherPlan, toConfigFolder } from '../../../../domain/capacity/config/planFolder';
 import { parsePlanHost } from '../../../../domain/capacity/inputs/hosts';
@@ -92,7 +93,8 @@ async function listFiles(chosen: Choices) {
     const texts = found.map(({ where, message }) => `${pathIn(folder, where)}: ${message}`);
     throw new UserError(l10n.t('Nothing was written. {0}', sentences(texts)));
   }
-  const { changes, notes, servers } = found;
+  const { notes, servers } = found;
+  const changes = await withGitAttributes(found.changes, read);
   const warnings = notes.map(noteText);
   const missed = facts.plan.goals.flatMap(({ isMet, label }) => (isMet ? [] : label));
   if (missed.length > 0)

@@ -98,6 +98,9 @@ export class WorkspaceFiles implements ConfigFolder, vscode.Disposable {
       edited.push(document);
       const all = new vscode.Range(0, 0, document.lineCount, 0);
       edit.replace(uri, all, change.text.replace(/^\ufeff/, ''));
+      // Otherwise, VS Code converts the new text to the document's line endings.
+      if (document.eol === vscode.EndOfLine.CRLF && !change.text.includes('\r'))
+        edit.set(uri, [vscode.TextEdit.setEndOfLine(vscode.EndOfLine.LF)]);
     }
     if (!(await vscode.workspace.applyEdit(edit))) {
       throw new UserError(

@@ -101,11 +101,11 @@ describe('merge', () => {
     expect(cfgValue(cfg, '')).toBe('======');
   });
 
-  it('preserves line endings, the byte order mark and existing data folders', () => {
+  it('preserves the byte order mark and existing data folders, but not CRLF', () => {
     const existing = '\ufeff# mine\r\ndataDir=/srv/zk\r\ntickTime=1\r\n';
     const merged = merge(existing, zoo) ?? '';
-    expect(merged.startsWith('\ufeff# mine\r\n')).toBe(true);
-    expect(merged.replace(/\r\n/g, '')).not.toContain('\n');
+    expect(merged.startsWith('\ufeff# mine\n')).toBe(true);
+    expect(merged).not.toContain('\r');
     const cfg = parseZooCfg(merged);
     expect(cfgValue(cfg, 'dataDir')).toBe('/srv/zk');
     expect(cfgValue(cfg, 'tickTime')).toBe('2000');

@@ -62,10 +62,10 @@ it.each([
   expect(withoutRecord(merge(fileOf(now, 'a=1|gone=1'), KEYS))).toBe(expand(expected));
 });
 
-it('fills a blank file, and leaves mixed line endings alone if nothing changes', () => {
+it('fills a blank file, and repairs mixed line endings', () => {
   expect(merge(' \n', KEYS)).toBe(KEYS.text);
-  const mixed = KEYS.text.replace('\n', '\r\n').replace('a=2\n', 'a=2\r');
-  expect(merge(mixed, KEYS)).toBe(mixed);
+  const mixed = KEYS.text.replace('\n', '\r\n').replace('new\n', 'new\r');
+  expect(merge(mixed, KEYS)).toBe(KEYS.text);
 });
 
 it.each([
