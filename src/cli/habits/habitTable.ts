@@ -117,7 +117,7 @@ export const COMMAND_HABITS: Readonly<Record<string, CommandSynonym | HabitAdvic
   'log logs': use('zkw check --log <file>', 'zkw history <dataDir> <path>'),
   'head less more': use('zkw get C <path> | less'),
   'edit vi vim nano patch': use(
-    'zkw get C <path> > file && $EDITOR file && zkw set C <path> < file',
+    'zkw get C <path> -o file && $EDITOR file && zkw set C <path> --file file',
   ),
   // A znode without children can still have a value, which rmdir would never delete.
   rmdir: use('zkw rm C <path>'),
@@ -173,14 +173,14 @@ export const OPTION_HABITS: Readonly<Record<string, Readonly<Record<string, Opti
   'set acl': { '-s': STAT },
   set: {
     '-b': use('base64 -d | zkw set C <path>'),
-    '-f --file --from-file': use('zkw set C <path> < file'),
+    '-f --from-file': use('--file <file>'),
     '-p --parents --create': use('zkw create -p C <path> <value>'),
   },
   create: {
     '-e --ephemeral': NO_EPHEMERALS,
     '-t': { means: '--ttl={}ms', value: NUMBER },
     '-r -R --recursive': { means: '--parents' },
-    '-f --file --from-file': use('zkw create C <path> - < file'),
+    '-f --from-file': use('--file <file>'),
   },
   rm: {
     '--ignore-not-found --if-exists': { means: '--ignore-missing' },

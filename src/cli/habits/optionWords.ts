@@ -98,10 +98,10 @@ function readOwnOption(
   const [key, option] = found;
   if (option.type === 'string') {
     const value = requireValue(`--${key} <${option.value}>`, attached ?? next);
-    if (key === 'output' && /^(?:json|yaml)$/.test(value))
-      throw new UsageError(
-        l10n.t('{0} takes a file. Without it, zkw prints YAML, or JSON with --json.', flag),
-      );
+    // In kubectl, this option names a format.
+    if (key === 'output' && value === 'json') return { options: ['--json'], takesValue: true };
+    if (key === 'output' && value === 'yaml')
+      throw new UsageError(l10n.t('{0} takes a file. For YAML, run zkw export without it.', flag));
     return { options: [`--${key}=${value}`], takesValue: true };
   }
   // Without the equals sign, commander would take the next word for an optional value.

@@ -1,5 +1,6 @@
 import { messageOf } from '../../base/assert';
 import * as l10n from '../../base/l10n';
+import { UserError } from '../../base/userError';
 
 /** Node's message is matched because an error from a worker thread has lost its other fields. */
 const FILE_ERROR = /^(ENOENT|ENOTDIR|EACCES|EPERM): [^,]+, \w+ '(.*?)'(?: -> '.*')?$/s;
@@ -16,7 +17,7 @@ export function describeFileError(error: unknown, file?: string): string {
     : l10n.t('{0}: permission denied. Check its owner and permissions.', file ?? path);
 }
 
-export const isFileError = (error: unknown): boolean => FILE_ERROR.test(messageOf(error));
+const isFileError = (error: unknown): boolean => FILE_ERROR.test(messageOf(error));
 
 /** Describes a failure to read a file, and names the file exactly once. */
 export function describeReadError(path: string, error: unknown): string {
@@ -24,3 +25,7 @@ export function describeReadError(path: string, error: unknown): string {
     ? describeFileError(error)
     : l10n.t('cannot read {0}: {1}', path, messageOf(error));
 }
+
+/** Returns the error to throw for a failed write. It names `path` instead of a temporary file. */
+export const explainWriteError = (path: string, cause: unknown): unknown =>
+  isFileError(cause) ? new UserError(describeFileError(cause, path), { cause }) : cause;

@@ -4,9 +4,10 @@ import { isProblems } from '../../domain/common/problem';
 import type { AclEntry, Grantee } from '../../domain/znodes/acl';
 import { parseAcl } from '../../domain/znodes/aclText';
 import { MAX_MAX_BUFFER } from '../../domain/znodes/maxBuffer';
-import { readUpTo } from '../../zk/transport/limitedInput';
+import { readFileUpTo, readUpTo } from '../../zk/transport/limitedInput';
 import { NULL_DATA } from '../../zk/wire/nullData';
 import { UsageError, type OptionValues } from '../shared/command';
+import { describeReadError } from '../shared/fileError';
 
 /** What to do about znodes that already exist. With either option, a script can run twice. */
 export const EXISTING_OPTIONS = {
@@ -29,23 +30,42 @@ export function parseExisting(
   throw new UsageError(l10n.t('{0} cannot be combined with {1}', '--overwrite', '--keep-existing'));
 }
 
-export const NULL_OPTION = {
+/** The other ways to give a value than as an argument. */
+export const VALUE_OPTIONS = {
+  file: {
+    type: 'string',
+    value: 'file',
+    complete: 'file',
+    help: l10n.t('store the bytes of a file; use this in PowerShell'),
+  },
   null: { type: 'boolean', help: l10n.t('store null, as opposed to an empty value') },
 } as const;
 
 /**
- * Returns the bytes that a value argument and `--null` stand for. `-` reads all of stdin, and no
- * argument means an empty value.
- * @throws UsageError if both are given or the argument is not UTF-8; UserError if stdin is too large
+ * Returns the bytes that a value argument, `--file` or `--null` stands for, or undefined if none is
+ * given. `-` reads all of stdin.
+ * @throws UsageError if several are given or the argument is not UTF-8; UserError if the input is
+ *   unreadable or too large
  */
-export async function readValue(text: string | undefined, isNull: boolean): Promise<Uint8Array> {
-  if (isNull && text !== undefined) throw new UsageError(l10n.t('--null takes no value'));
-  if (isNull) return NULL_DATA;
-  // Node.js replaces invalid bytes in arguments, which would silently store other data.
-  if (text?.includes('\ufffd')) {
-    throw new UsageError(l10n.t('the value is not valid UTF-8; pass it on standard input with -'));
+export async function readValue(
+  text: string | undefined,
+  { file, null: isNull }: OptionValues<typeof VALUE_OPTIONS>,
+): Promise<Uint8Array | undefined> {
+  const given = text ?? file;
+  if (given === undefined) return isNull ? NULL_DATA : undefined;
+  if (isNull) throw new UsageError(l10n.t('--null takes no value'));
+  if (text !== undefined && file !== undefined)
+    throw new UsageError(l10n.t('pass the value as an argument or with --file, not both'));
+  if (given === '-') return readStandardInput();
+  if (file !== undefined) {
+    return readFileUpTo(file, MAX_MAX_BUFFER).catch((cause: unknown) => {
+      throw new UserError(describeReadError(file, cause), { cause });
+    });
   }
-  return text === '-' ? readStandardInput() : Buffer.from(text ?? '');
+  // Node.js replaces invalid bytes in arguments, which would silently store other data.
+  if (given.includes('\ufffd'))
+    throw new UsageError(l10n.t('the value is not valid UTF-8; pass it with --file'));
+  return Buffer.from(given);
 }
 
 /** @throws UserError if the input exceeds 32 MiB */

@@ -17,10 +17,10 @@ import { isInputRedirected } from '../shared/input';
 import { printError } from '../shared/output';
 import {
   EXISTING_OPTIONS,
-  NULL_OPTION,
   parseAclArgument,
   parseExisting,
   readValue,
+  VALUE_OPTIONS,
 } from './arguments';
 import { runWrite, WRITE_OPTIONS } from './runChange';
 
@@ -58,6 +58,7 @@ export const command = defineCommand({
     },
   ],
   options: {
+    ...VALUE_OPTIONS,
     parents: {
       type: 'boolean',
       short: 'p',
@@ -70,7 +71,6 @@ export const command = defineCommand({
       value: 'acl',
       help: l10n.t("its ACL, such as world:anyone:r,auth::cdrwa (default: its parent's)"),
     },
-    ...NULL_OPTION,
     ...WRITE_OPTIONS,
   },
   examples: {
@@ -78,11 +78,11 @@ export const command = defineCommand({
     'zkw create -p dev /app/mode live --overwrite': l10n.t(
       'Store a value, whether or not the znode exists',
     ),
-    'zkw create -s dev /queue/job- - < job.json': l10n.t('Add a file to a queue'),
+    'zkw create -s dev /queue/job- --file job.json': l10n.t('Add a file to a queue'),
   },
   async run({ connection, path, value }, values) {
     const existing = parseExisting(values);
-    const hasValue = value !== undefined || values.null;
+    const hasValue = (value ?? values.file) !== undefined || values.null;
     if (existing) requireRepeatable(values, hasValue);
     // Reading it would swallow the rest of the input of a `while read` loop.
     if (!hasValue && isInputRedirected()) {
@@ -93,11 +93,11 @@ export const command = defineCommand({
       mode: parseMode(values),
       isSequential: values.sequential,
       acl: values.acl === undefined ? undefined : parseAclArgument(values.acl),
-      data: await readValue(value, values.null),
+      data: (await readValue(value, values)) ?? Buffer.alloc(0),
     };
     // Like mkdir -p, but never pretend that a value, an ACL or a mode was applied.
-    const isPlain = (value ?? values.acl) === undefined && request.mode.kind === 'persistent';
-    const mayExist = existing !== undefined || (values.parents && isPlain && !values.null);
+    const isPlain = !hasValue && values.acl === undefined && request.mode.kind === 'persistent';
+    const mayExist = existing !== undefined || (values.parents && isPlain);
     return withEnsemble(connection, values, async (client, ensemble) => {
       const plan = await planCreate(client, request);
       requireCreatable(plan, values.parents, mayExist);

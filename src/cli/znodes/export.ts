@@ -25,7 +25,7 @@ import {
   withClient,
 } from '../shared/ensemble';
 import { adviseOnPermission } from '../shared/errorText';
-import { describeFileError, isFileError } from '../shared/fileError';
+import { explainWriteError } from '../shared/fileError';
 import { print, printError, printJson, printSummary, reported } from '../shared/output';
 import { progress } from '../shared/progress';
 import { startReading } from './subtreeReading';
@@ -124,7 +124,7 @@ async function save(
     if (isFolder) await exportFolder(output, client, top, options);
     else await writeFileAtomically(output, exportTree(client, top, options));
   } catch (cause) {
-    throw isFileError(cause) ? new UserError(describeFileError(cause, output), { cause }) : cause;
+    throw explainWriteError(output, cause);
   } finally {
     for (const signal of STOP_SIGNALS) process.off(signal, abort);
   }

@@ -475,9 +475,10 @@ export async function runWrite(
 /**
  * Identifies the terminal or job that runs this command. On Linux, that is its process session,
  * which pipes and scripts share. Elsewhere it is the parent process, so a script counts as another
- * terminal.
+ * terminal. On Windows, all terminals count as one, because each run of `zkw.cmd` has a new parent.
  */
 export function identifyTerminal(): string {
+  if (process.platform === 'win32') return hostname();
   return `${hostname()}:${readProcessSession() ?? process.ppid}`;
 }
 

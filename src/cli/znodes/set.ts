@@ -10,7 +10,7 @@ import { ZkError } from '../../zk/api/errors';
 import { defineCommand, UsageError } from '../shared/command';
 import { CONNECTION, PATH, withEnsemble } from '../shared/ensemble';
 import { CodedError } from '../shared/failure';
-import { NULL_OPTION, readValue } from './arguments';
+import { readStandardInput, readValue, VALUE_OPTIONS } from './arguments';
 import { encodeLikeStored } from './decodeStored';
 import { IF_VERSION_OPTION, parseIfVersion, runWrite, WRITE_OPTIONS } from './runChange';
 
@@ -23,17 +23,17 @@ export const command = defineCommand({
     { name: 'value', optional: true, help: l10n.t('the new value (default: standard input)') },
   ],
   options: {
+    ...VALUE_OPTIONS,
     encode: {
       type: 'boolean',
       help: l10n.t('encode like the current value, such as gzip or a Java string'),
     },
     ...IF_VERSION_OPTION,
-    ...NULL_OPTION,
     ...WRITE_OPTIONS,
   },
   examples: {
     'zkw set dev /app/timeout 30': l10n.t('Store a short value'),
-    'zkw set dev /app/config --if-version 7 < config.json': l10n.t(
+    'zkw set dev /app/config --file config.json --if-version 7': l10n.t(
       'Store a file, unless the znode has changed',
     ),
   },
@@ -42,9 +42,7 @@ export const command = defineCommand({
       throw new UsageError(l10n.t('{0} cannot be combined with {1}', '--encode', '--null'));
     }
     const version = parseIfVersion(values);
-    const data = await (value === undefined && !values.null
-      ? readPipedValue()
-      : readValue(value, values.null));
+    const data = (await readValue(value, values)) ?? (await readPipedValue());
     return withEnsemble(connection, values, async (client, ensemble) => {
       const encode = (stored: Uint8Array) => encodeLikeStored(path, stored, data);
       const plan = await planSetData(client, path, values.encode ? encode : data, version).catch(
@@ -54,7 +52,7 @@ export const command = defineCommand({
       if (value && current && isMistakenFileName(value, current))
         throw new UsageError(
           l10n.t(
-            '{0} is a file; pass its contents, or its name if you mean that, on standard input',
+            '{0} is a file; store its contents with --file, or pass its name on standard input',
             displayName(value),
           ),
         );
@@ -92,9 +90,9 @@ const isMistakenFileName = (value: string, current: Uint8Array): boolean =>
 /** Empty input usually means that the previous command failed, and must not erase the value. */
 async function readPipedValue(): Promise<Uint8Array> {
   if (process.stdin.isTTY) {
-    throw new UsageError(l10n.t('pass the value as an argument or on standard input'));
+    throw new UsageError(l10n.t('pass the value as an argument, with --file or on standard input'));
   }
-  const data = await readValue('-', false);
+  const data = await readStandardInput();
   if (data.length > 0) return data;
   throw new UserError(
     l10n.t('Standard input is empty, so nothing was changed. To allow that, pass - as the value.'),

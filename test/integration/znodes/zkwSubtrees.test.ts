@@ -114,7 +114,7 @@ describe('zkw export, diff and import', () => {
     if (name === 'tree.yaml') {
       const text = await readFile(source, 'utf8');
       expect(text).toMatch(
-        /^# Znodes of \S+ \/app\n# .* zxid 0x[0-9a-f]+; .* not a snapshot\.\n\/:\n/,
+        /^# Znodes of \S+ \/app\n# .* zxid 0x[0-9a-f]+; .* not a snapshot\. Encoding check: ✓\.\n\/:\n/,
       );
       expect(text).toContain('# ephemeral: /live\n');
       expect(text).toContain('/text: |\n  a=1\n  b=2\n');

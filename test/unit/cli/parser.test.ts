@@ -31,7 +31,7 @@ describe.each(COMMANDS)('zkw $name', ({ name, load }) => {
 
 it('lists the connection options only in their topic', async () => {
   const help = await readText('get', '--help');
-  expect(help.trimEnd().split('\n').length).toBeLessThanOrEqual(20);
+  expect(help.trimEnd().split('\n').length).toBeLessThanOrEqual(21);
   expect(help).toContain('zkw help connecting');
   expect(help).not.toContain('--tls');
   expect(await readText()).toContain('ZKW_SERVER');

@@ -19,13 +19,16 @@ export type ZnodeComment =
 
 const TITLE = /^# Znodes of .+ \//s;
 const START = '# Read sequentially starting at zxid ';
+/** PowerShell decodes a program's output with the console's code page, which changes this mark. */
+const ENCODING_CHECK = 'Encoding check: ✓';
+const GARBLED = /Encoding check: [^✓]/;
 const CLOSING = /^# Read up to zxid 0x[\da-f]+\.[ \t]*$/;
 const MARKER = /^# (?:(ephemeral|unreadable)|next sequence number (\d{1,10})): (["/].*)$/s;
 
 /** The first two lines of an export of `top` from the connection `name`. */
 export function formatExportHeader(name: string, top: ZPath, zxid: bigint): string {
   const source = `${name} ${top}`.replace(/[\p{Cc}\u2028\u2029]/gu, ' ');
-  return `# Znodes of ${source}\n${START}${formatZxid(zxid)}; this is not a snapshot.\n`;
+  return `# Znodes of ${source}\n${START}${formatZxid(zxid)}; this is not a snapshot. ${ENCODING_CHECK}.\n`;
 }
 
 /** Returns the path that an export was made from, given the start of its text. */
@@ -73,7 +76,7 @@ function unquote(text: string): string {
 
 /**
  * Returns true for a whole export, and false for a file without our header. Rejects a file that has the
- * header but doesn't end with the closing line, and one that holds several exports.
+ * header but doesn't end with the closing line, one that holds several exports, and a garbled one.
  * @param batches the lines of the file, without line breaks
  */
 export async function checkCompleteness(batches: AsyncIterable<string[]>): Promise<boolean> {
@@ -86,6 +89,13 @@ export async function checkCompleteness(batches: AsyncIterable<string[]>): Promi
       if (TITLE.test(line) && !hasEntries) titles++;
       const isStart = line.startsWith(START);
       if (isStart) starts++;
+      if (isStart && GARBLED.test(line)) {
+        throw new UserError(
+          l10n.t(
+            'A shell or an editor has garbled the export’s non-ASCII characters. Export the znodes again, with --output instead of > or a pipe.',
+          ),
+        );
+      }
       if (isStart && (starts > 1 || hasEntries)) {
         throw new UserError(
           l10n.t('Another export starts near line {0}. Import one export at a time.', number),
