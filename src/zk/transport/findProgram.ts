@@ -2,6 +2,7 @@ import { lstat } from 'node:fs/promises';
 import { delimiter, isAbsolute, join } from 'node:path';
 import { codeOf, errorWithCode } from '../../base/assert';
 import * as l10n from '../../base/l10n';
+import { UserError } from '../../base/userError';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -15,9 +16,11 @@ export function getPathFolders(variables: Variables): string[] {
 /**
  * Returns what to pass to `spawn` for a program. Windows looks for a bare name in the current folder
  * first, so there it is resolved through `PATH` only. Other systems already do that.
- * @throws an ENOENT error if Windows has no such program on `PATH`
+ * @throws an ENOENT error if Windows has no such program on `PATH`; UserError for a batch file
  */
 export async function findProgram(name: string, platform = process.platform): Promise<string> {
+  if (platform === 'win32' && /\.(?:bat|cmd)$/i.test(name))
+    throw new UserError(l10n.t('{0} is a batch file. Put cmd /c in front of it.', name));
   if (platform !== 'win32' || /[\\/:]/.test(name)) return name;
   const files = /\.(?:com|exe)$/i.test(name) ? [name] : [`${name}.com`, `${name}.exe`];
   for (const folder of getPathFolders(process.env)) {

@@ -69,7 +69,8 @@ it.each(['exports\\folder\\', 'app.yaml'])('round-trips a subtree through %s', a
   expect((await readdir(folder)).filter((name) => name.endsWith('.part'))).toEqual([]);
 });
 
-it('reads an export that PowerShell 5 redirected to a file', async () => {
+// With any other code page, the export is garbled; see windowsPrograms.long.test.ts.
+it('reads an export that PowerShell 5 redirected in a UTF-8 console', async () => {
   const { stdout } = await zkw('export', address, '/app');
   await writeFile(join(folder, 'ps.yaml'), `\ufeff${stdout.replaceAll('\n', '\r\n')}`, 'utf16le');
   expect(await zkw('diff', 'ps.yaml', address, '/app')).toEqual({

@@ -250,8 +250,8 @@ export const PROGRAMS = {
   curl: { find: onPath('curl'), debian: 'curl', usedBy: ['applications/solr'] },
   micromamba: {
     find: onPath('micromamba'),
-    hint: 'put it on PATH; it installs Solr',
-    usedBy: ['applications/solr'],
+    hint: 'put it on PATH; it installs Solr, and PowerShell and Java for Windows',
+    usedBy: ['applications/solr', 'tools/windowsPrograms'],
   },
   containerd: {
     find: () =>

@@ -1,6 +1,8 @@
 import { constants } from 'node:fs';
 import { access, readdir } from 'node:fs/promises';
-import { delimiter, dirname, join } from 'node:path';
+import { delimiter, dirname, isAbsolute, join } from 'node:path';
+import * as l10n from '../../../base/l10n';
+import { UserError } from '../../../base/userError';
 import { getPathFolders, type Variables } from '../../../zk/transport/findProgram';
 
 /** A program with arguments, run without a shell. */
@@ -13,8 +15,9 @@ export interface CommandLine {
 
 /** A ZooKeeper installation. Its command runs from the folder that contains `zoo.cfg`. */
 export interface LocalInstallation {
-  /** The path of the script or jar that was found. */
+  /** The path of the script, jar or folder that was found. */
   readonly name: string;
+  /** @throws UserError if it needs Java, and none was found */
   readonly command: (configFile: string) => CommandLine;
 }
 
@@ -24,6 +27,8 @@ const COMMON_HOMES = [
   '/opt/homebrew/opt/zookeeper',
 ];
 const SCRIPTS = ['zkServer.sh', 'zkServer'];
+const MAIN_CLASS = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
+const HEAP = '-Xmx256m';
 
 /**
  * Finds ZooKeeper installations on the `PATH`, in `ZOOKEEPER_HOME` or `ZK_HOME`, in common
@@ -34,14 +39,47 @@ export async function findInstallations(variables: Variables): Promise<LocalInst
   const homes = [
     variables['ZOOKEEPER_HOME'],
     variables['ZK_HOME'],
-    ...COMMON_HOMES,
-    ...(await listOptHomes()),
+    // On Windows, any user can create these folders.
+    ...(process.platform === 'win32' ? [] : [...COMMON_HOMES, ...(await listOptHomes())]),
   ];
   const folders = [...path, ...homes.flatMap((home) => (home ? [join(home, 'bin'), home] : []))];
   const candidates = folders.flatMap((folder) => SCRIPTS.map((script) => join(folder, script)));
   const scripts = await filterAccessible([...new Set(candidates)], constants.X_OK);
   const jars = await findDebianJars(path);
-  return [...scripts.map(installationFromScript), ...(jars ? [jars] : [])];
+  const found = await Promise.all(scripts.map((script) => installationAt(script, variables)));
+  return jars ? [...found, jars] : found;
+}
+
+/**
+ * Returns the installation that has the given start script. Windows can't run `zkServer.sh`, and
+ * `zkServer.cmd` has a fixed config file, so there it runs Java from `JAVA_HOME` or the `PATH`.
+ * Elsewhere it runs the script, because Homebrew's supplies its own Java.
+ */
+export async function installationAt(
+  script: string,
+  variables: Variables,
+): Promise<LocalInstallation> {
+  if (process.platform !== 'win32') return installationFromScript(script);
+  const javaHome = variables['JAVA_HOME']?.replaceAll('"', '') ?? '';
+  const folders = [join(javaHome, 'bin'), ...getPathFolders(variables)].filter(isAbsolute);
+  const [java] = await filterAccessible(
+    folders.map((folder) => join(folder, 'java.exe')),
+    constants.R_OK,
+  );
+  const home = dirname(dirname(script));
+  // Without the logging settings in `conf`, a server prints every debug message.
+  const classPath = [join(home, 'conf'), join(home, 'lib', '*')].join(delimiter);
+  return {
+    name: home,
+    command(configFile) {
+      if (java) return { program: java, args: [HEAP, '-cp', classPath, MAIN_CLASS, configFile] };
+      throw new UserError(
+        l10n.t(
+          'ZooKeeper needs Java. Install it, set JAVA_HOME or add it to PATH, then restart VS Code.',
+        ),
+      );
+    },
+  };
 }
 
 /**
@@ -93,12 +131,11 @@ async function findDebianJars(path: readonly string[]): Promise<LocalInstallatio
   );
   if (jar === undefined || java === undefined) return undefined;
   const classPath = [jar, ...(await filterAccessible(MORE_JARS, constants.R_OK))].join(delimiter);
-  const main = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
   return {
     name: jar,
     command: (configFile) => ({
       program: java,
-      args: ['-Xmx256m', ...LOG_OPTIONS, '-cp', classPath, main, configFile],
+      args: [HEAP, ...LOG_OPTIONS, '-cp', classPath, MAIN_CLASS, configFile],
     }),
   };
 }

@@ -1,8 +1,9 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFile, spawn, type SpawnOptions } from 'node:child_process';
 import { once } from 'node:events';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { homedir, tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { messageOf } from '../../../base/assert';
 import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
@@ -21,6 +22,7 @@ const PLACEHOLDER = /\{(host|id|action|servers)\}/g;
 const MAX_RETURNED_BYTES = 2 << 20;
 const MAX_PRINTED_BYTES = 64 << 20;
 const SIZE_POLL_MS = 50;
+const KILL_TIMEOUT_MS = 5_000;
 
 /**
  * Splits a command line into words. Quotes group words, and nothing else is special.
@@ -113,7 +115,8 @@ export async function runServerCommand(
     await rm(path);
     const found = await findProgram(program);
     const { env, release } = await prepareUnattended();
-    const child = spawn(found, args, {
+    const start = isAction && process.platform === 'win32' ? spawnThroughRelay : spawn;
+    const child = start(found, args, {
       cwd,
       env: { ...env, PWD: cwd },
       stdio: ['ignore', file.fd, file.fd],
@@ -123,9 +126,9 @@ export async function runServerCommand(
     child.once('close', () => void release());
     const [code, killedBy] = (await once(child, 'exit', {
       signal: AbortSignal.any([signal, overflow.signal]),
-    }).finally(() => {
+    }).finally(async () => {
       if (isAction) child.unref();
-      else killGroup(child);
+      else await killGroup(child);
     })) as [number | null, string | null];
     const { size } = await file.stat();
     const buffer = Buffer.alloc(Math.min(size, MAX_RETURNED_BYTES));
@@ -145,13 +148,48 @@ export async function runServerCommand(
   }
 }
 
+/**
+ * Node.js gives a program a console without a window only if it inherits no stream, hence the pipes.
+ * A server that the program has started may keep them open, so the relay doesn't wait for their end.
+ */
+const RELAY = `
+const [program, ...args] = process.argv.slice(1);
+delete process.env.ELECTRON_RUN_AS_NODE;
+process.exitCode = 1;
+const options = { stdio: ['ignore', 'pipe', 'pipe'], windowsHide: true };
+const child = require('child_process').spawn(program, args, options);
+for (const output of [child.stdout, child.stderr]) output.pipe(process.stdout);
+child.on('error', (error) => console.error(error.message));
+child.on('exit', (code) => {
+  process.exitCode = code ?? 1;
+  setTimeout(() => process.exit(), 1000).unref();
+});`;
+
+/**
+ * Starts a program on Windows so that it outlives Ctrl+C and this process. That takes detaching, but a
+ * detached program has no console: PowerShell then exits with 0 without running its script, and each
+ * program of a batch file opens a window. So a detached copy of our runtime starts it, in a hidden
+ * console of its own.
+ */
+function spawnThroughRelay(program: string, args: string[], options: SpawnOptions): ChildProcess {
+  return spawn(process.execPath, ['-e', RELAY, '--', program, ...args], {
+    ...options,
+    env: { ...options.env, ELECTRON_RUN_AS_NODE: '1' },
+    detached: true,
+  });
+}
+
 /** Also ends what the command has started, such as the programs in a pipeline. */
-function killGroup(child: ChildProcess): void {
+async function killGroup(child: ChildProcess): Promise<void> {
   if (child.pid === undefined || child.exitCode !== null) return;
   try {
-    process.kill(-child.pid, 'SIGKILL');
+    if (process.platform === 'win32') {
+      const args = ['/pid', `${child.pid}`, '/t', '/f'];
+      const options = { windowsHide: true, timeout: KILL_TIMEOUT_MS };
+      await promisify(execFile)(await findProgram('taskkill'), args, options);
+    } else process.kill(-child.pid, 'SIGKILL');
   } catch {
-    // It has no process group on Windows, or if it shares our terminal.
+    // It has no process group if it shares our terminal, and taskkill may be missing.
     child.kill('SIGKILL');
   }
 }

@@ -1,7 +1,10 @@
+import { existsSync } from 'node:fs';
 import { chmod, copyFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
+import { join } from 'node:path';
 import * as vscode from 'vscode';
 import * as l10n from '../../../base/l10n';
+import { findProgram } from '../../../zk/transport/findProgram';
 import { toLocalPath } from '../../shared/host/fileUri';
 import { showOrOffer } from '../../shared/host/focus';
 import { chooseFileToSave } from '../../shared/host/saveFile';
@@ -23,5 +26,12 @@ export async function copyScript(extensionUri: vscode.Uri): Promise<string> {
   await showOrOffer(name, () =>
     vscode.window.showTextDocument(file, { preserveFocus: true, preview: false }),
   );
-  return `${process.platform === 'win32' ? 'sh ' : ''}"${path.replaceAll('"', `"'"'"`)}"`;
+  return `${process.platform === 'win32' ? `${await findGitShell()} ` : ''}"${path.replaceAll('"', `"'"'"`)}"`;
+}
+
+/** By default, Git for Windows puts its `cmd\git.exe` on the `PATH`, but not its `bin\sh.exe`. */
+async function findGitShell(): Promise<string> {
+  const git = await findProgram('git').catch(() => undefined);
+  const shell = git && join(git, '../../bin/sh.exe');
+  return shell && existsSync(shell) ? `"${shell}"` : 'sh';
 }

@@ -36,7 +36,7 @@ export interface ChoiceContext extends Pick<Services, 'ui'> {
   /** Formats a path for display. */
   readonly shown: (path: string) => string;
   /** Returns the installation that contains the given `zkServer.sh`. */
-  readonly installationAt: (script: string) => LocalInstallation;
+  readonly installationAt: (script: string) => LocalInstallation | Promise<LocalInstallation>;
 }
 
 /** A server and the process that runs it. */
@@ -87,7 +87,7 @@ function buildItems({ folder, servers }: LocalSetup, context: ChoiceContext): Ch
   const other = async (): Promise<ServerLaunch[]> => {
     const title = l10n.t('Start Local Ensemble');
     const path = await ui.pickFile({ title, action: l10n.t('Use This zkServer.sh') });
-    return path === undefined ? chooseLaunches(context) : launchWith(installationAt(path));
+    return path === undefined ? chooseLaunches(context) : launchWith(await installationAt(path));
   };
   return [
     ...installations.map((installation) => ({

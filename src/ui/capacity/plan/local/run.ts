@@ -7,6 +7,7 @@ import * as l10n from '../../../../base/l10n';
 import { UserError } from '../../../../base/userError';
 import { planName } from '../../../../domain/capacity/config/common/names';
 import { configChanges } from '../../../../domain/capacity/config/configChanges';
+import { withGitAttributes } from '../../../../domain/capacity/config/gitAttributes';
 import { withAdminPort, withServerLines } from '../../../../domain/capacity/config/targets/local';
 import { planFacts } from '../../../../domain/capacity/report/plan';
 import { inEnglish } from '../../../../domain/common/language';
@@ -16,10 +17,7 @@ import {
   type ConnectionProfile,
   idFromName,
 } from '../../../../domain/znodes/connection/connection';
-import {
-  findInstallations,
-  installationFromScript,
-} from '../../../../services/capacity/local/programs';
+import { findInstallations, installationAt } from '../../../../services/capacity/local/programs';
 import { queryLocalStatus } from '../../../../services/capacity/local/serverStatus';
 import type { RolloutDriver } from '../../../../services/operations/rollout/driver';
 import type { Resize } from '../../../../services/operations/rollout/resize';
@@ -77,7 +75,7 @@ export async function runLocalEnsemble(
     ask: queryLocalStatus,
     installations: await findInstallations(process.env),
     shown: (path) => workspace.asRelativePath(path),
-    installationAt: installationFromScript,
+    installationAt: (script) => installationAt(script, process.env),
   });
   const [first] = launches;
   if (!first) return disconnectStopped(rollouts, connections);
@@ -180,16 +178,17 @@ async function writeLocalFiles(
   const name = planName(planFile);
   const at = (path: string): string => [...steps, name, path].join('/');
   const options = { targets: new Set(['local'] as const), planFile, name };
-  const found = await configChanges(facts, options, async (paths) => {
+  const read = async (paths: readonly string[]) => {
     const texts = new Map<string, string>();
     for (const path of paths) {
       if (!(await folder.check(at(path))).exists) continue;
       texts.set(path, (await vscode.workspace.openTextDocument(folder.uriOf(at(path)))).getText());
     }
     return texts;
-  });
+  };
+  const found = await configChanges(facts, options, read);
   if (isProblems(found)) throw new UserError(joinMessages(found));
-  for (const change of found.changes) {
+  for (const change of await withGitAttributes(found.changes, read)) {
     if (change.kind === 'new' || change.kind === 'changed')
       await folder.write(at(change.path), change.text);
   }
