@@ -1,4 +1,4 @@
-import { execFile, spawn, type ChildProcess } from 'node:child_process';
+import { execFile, spawn, type ChildProcess, type StdioOptions } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
@@ -21,6 +21,14 @@ export function zkw(args: readonly string[], env: Record<string, string> = {}): 
     const child = execFile(process.execPath, [program, ...args], options, (_, stdout, stderr) => {
       resolve({ code: child.exitCode ?? -1, stdout, stderr });
     });
+  });
+}
+
+/** Starts `zkw` with the given streams. Unlike `zkwInShell`, this also works on Windows. */
+export function spawnZkw(args: readonly string[], stdio: StdioOptions): ChildProcess {
+  return spawn(process.execPath, [program, ...args], {
+    env: { ...process.env, LC_ALL: 'C' },
+    stdio,
   });
 }
 

@@ -1,8 +1,9 @@
+import { once } from 'node:events';
 import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { zkwInProcess as zkw, zkwInShell } from '../zkwProcess';
+import { zkwInProcess as zkw, spawnZkw } from '../zkwProcess';
 
 const plan = join(import.meta.dirname, '../../sample/plans/cache.zkplan.json');
 let root = '';
@@ -79,7 +80,9 @@ describe('zkw plan --write', () => {
 
   it('writes all files even if stdout is closed', async () => {
     const folder = join(root, 'unheard');
-    await zkwInShell(`"$0" "$@" | true`, ['plan', plan, '--write', folder]);
+    const child = spawnZkw(['plan', plan, '--write', folder], ['ignore', 'pipe', 'ignore']);
+    child.stdout?.destroy();
+    await once(child, 'close');
     expect(await readdir(folder)).toContain('PLAN.md');
   });
 
@@ -219,7 +222,7 @@ describe('zkw plan --write', () => {
     const { code, stdout, stderr } = await write('unread');
     expect({ code, stdout }).toEqual({ code: 1, stdout: '' });
     expect(stderr).toMatch(
-      /unread\/zoo\.cfg: line 2: server\.1 cannot be read.*Nothing was written/,
+      /unread[\\/]zoo\.cfg: line 2: server\.1 cannot be read.*Nothing was written/,
     );
     expect(await readdir(join(root, 'unread'))).toEqual(['zoo.cfg']);
   });

@@ -1,10 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { COMMANDS } from '../../../src/cli/commandTable';
 import { startTestSandbox, type TestSandbox } from '../sandbox/sandboxSupport';
-import { zkwInProcess, zkwInShell } from '../zkwProcess';
+import { spawnZkw, zkwInProcess } from '../zkwProcess';
 
 let sandbox: TestSandbox;
 const folder = mkdtempSync(join(tmpdir(), 'zkw-previews-'));
@@ -12,6 +13,15 @@ const file = join(folder, 'tree.yaml');
 const split = (line: string) =>
   line.split(' ').map((word) => ({ C: sandbox.connectString, F: file })[word] ?? word);
 const run = (line: string) => zkwInProcess(split(line));
+
+/** Runs `zkw` with stdout and stderr in one file, which keeps their order. */
+async function readMergedOutput(line: string): Promise<string> {
+  const path = join(folder, 'output');
+  const output = openSync(path, 'w');
+  await once(spawnZkw(split(line), ['ignore', output, output]), 'close');
+  closeSync(output);
+  return readFileSync(path, 'utf8');
+}
 
 beforeAll(async () => {
   sandbox = await startTestSandbox(50, true);
@@ -55,8 +65,8 @@ it.each(Object.entries(PREVIEWS))(
   'zkw %s changes nothing, and says so last',
   async (line, next) => {
     const before = await run('ls C / -lR --json');
-    const { stdout } = await zkwInShell('LC_ALL=C "$0" "$@" 2>&1 || true', split(line));
-    expect(stdout.trimEnd().split('\n').at(-1)).toContain(`zkw: nothing was changed; ${next}`);
+    const output = await readMergedOutput(line);
+    expect(output.trimEnd().split('\n').at(-1)).toContain(`zkw: nothing was changed; ${next}`);
     expect(await run('ls C / -lR --json')).toEqual(before);
   },
 );
