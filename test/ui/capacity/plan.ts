@@ -99,12 +99,12 @@ export const plans = (scene: () => Pick<Scene, 'workbench'>) =>
 
     it('goes from the Command Palette to Kubernetes files in seven steps', async () => {
       const files = await planAndWrite('hbase', 'Kubernetes', ...kubernetesSteps);
-      expect(files).toEqual(['PLAN.md', 'kubernetes.yml']);
+      expect(files).toEqual(['.gitattributes', 'PLAN.md', 'kubernetes.yml']);
     });
 
     it('goes from the Command Palette to Compose files in six steps', async () => {
       const files = await planAndWrite('pulsar', 'Docker Compose', answer(CONFIG_TITLE));
-      expect(files).toEqual(['PLAN.md', 'docker-compose.yml']);
+      expect(files).toEqual(['.gitattributes', 'PLAN.md', 'docker-compose.yml']);
     });
 
     it('writes the new files after the plan moves to another deployment', async () => {
