@@ -29,8 +29,9 @@ export function isExecutable(path) {
 
 /** Returns the path of a command, and throws if there is none. @param {string} name */
 export function which(name) {
+  const file = process.platform === 'win32' ? `${name}.exe` : name;
   const path = searchPath()
-    .map((folder) => join(folder, name))
+    .map((folder) => join(folder, file))
     .find(isExecutable);
   if (!path) throw new Error(`${name} is not on PATH.`);
   return path;
@@ -58,6 +59,8 @@ export const hasHeader = (compiler, header) =>
 export function findPython(modules) {
   /** @param {string} python */
   const check = (python) => run(python, ['-I', '-c', `import ${modules}`]).then(() => python);
+  // A virtual environment on Windows has no `python3`.
+  if (process.platform === 'win32') return check('python');
   return check('/usr/bin/python3').catch(() => check('python3'));
 }
 
