@@ -50,6 +50,7 @@ import { ZkError } from '../../zk/api/errors';
 import { readPresence } from '../../zk/api/presence';
 import { RateLimiter } from '../../zk/api/rateLimiter';
 import { createNodeClient } from '../../zk/engine/nodeClient';
+import { trustSystemForFetch } from '../../zk/transport/trust';
 import { printProblems, readPlanFile } from '../capacity/planFile';
 import { defineCommand, EXIT, JSON_OPTION, type OptionValues, UsageError } from '../shared/command';
 import {
@@ -273,6 +274,7 @@ async function checkEnsemble(
   });
   const baseline = await store.readBaseline();
   const result = await watchEnsemble(ensemble, values, scope, { plan, baseline });
+  if (prometheus) trustSystemForFetch(prometheus.url);
   const timed = prometheus && { ...prometheus, timeoutMs: link.requestTimeoutMs };
   const { observations, tree } = result;
   if (observations) await recordUsage(store, observations, tree, { warn: printError });

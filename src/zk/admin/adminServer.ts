@@ -117,7 +117,7 @@ function explainHttpsError(error: unknown, isTls: boolean, server: string): unkn
         reason,
       )
     : l10n.t(
-        'No secure connection to {0}: {1}. The connection has no TLS settings, so VS Code must trust its certificate.',
+        'No secure connection to {0}: {1}. The connection has no TLS settings, so only the default CAs are trusted.',
         server,
         reason,
       );

@@ -22,8 +22,6 @@ export interface SnapshotOptions extends Pick<DialOptions, 'tls' | 'addressMap' 
 }
 
 const CONNECT_MS = 5_000;
-/** The error that OpenSSL (and VS Code's BoringSSL) reports for a plaintext response. */
-const NO_TLS = /wrong.version.number/i;
 /** The magic bytes and file extension of each snapshot format. */
 const FORMATS = [
   { magic: Buffer.from('ZKSN'), ending: '' },
@@ -45,7 +43,7 @@ export async function saveSnapshot(
   const plain = { ...dialOptions, signal, timeoutMs: CONNECT_MS };
   const socket = await dial(server, { ...plain, ...(tls && { tls }) })
     .catch((cause: unknown) => {
-      if (!NO_TLS.test(messageOf(cause))) throw cause;
+      if (classifyFailure(address, cause).kind !== 'speaksNoTls') throw cause;
       // The AdminServer defaults to plain HTTP, even when the client port uses TLS.
       if (authorization === 'ip') return dial(server, plain);
       const message = l10n.t('{0} does not use TLS, so no password was sent to it.', address);

@@ -7,6 +7,8 @@
  * - `hung`: the connection was accepted, but the handshake was never answered
  * - `otherName`: the server's certificate is for `names`, not for the requested host
  * - `untrusted`: the server's certificate was issued by an untrusted CA
+ * - `expiredCertificate`: a certificate in the server's chain has expired, or is not valid yet
+ * - `misusedCertificate`: a certificate in the server's chain was issued for another purpose
  * - `wantsCertificate`: the server requires a client certificate, or rejected ours
  * - `speaksTls`, `speaksNoTls`: the server uses TLS and the client does not, or vice versa
  * - `notServing`: the server is running, but not serving clients
@@ -15,7 +17,7 @@
  * - `hungUp`: the server closed the connection during the handshake, for an unknown reason
  * - `noTicket`: the user's Kerberos ticket is missing or expired
  * - `unknownPrincipal`: the KDC does not know the server's principal
- * - `needsSetup`: something must be installed or converted on this machine first
+ * - `needsSetup`: something must be installed, converted or corrected on this machine first
  * - `sshLogin`: the SSH login has stopped, until the user asks for another
  * - `other`: see the message
  */
@@ -26,6 +28,8 @@ export type ConnectFailure = {
   readonly mappedTo?: string;
   /** Whether the system reported that it has no route to the host. */
   readonly hasNoRoute?: boolean;
+  /** The trust store, if there is one and the certificate is `untrusted`. */
+  readonly caFile?: string;
   /** A description for logs and terminal output. */
   readonly message: string;
 } & (
@@ -36,6 +40,8 @@ export type ConnectFailure = {
         | 'silent'
         | 'hung'
         | 'untrusted'
+        | 'expiredCertificate'
+        | 'misusedCertificate'
         | 'wantsCertificate'
         | 'speaksTls'
         | 'speaksNoTls'

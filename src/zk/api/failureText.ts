@@ -65,8 +65,31 @@ export function describeFailure(failure: ConnectFailure): FailureText {
       };
     case 'untrusted':
       return {
-        reason: l10n.t('The certificate of {0} was not issued by a trusted authority.', server),
+        reason:
+          failure.caFile === undefined
+            ? l10n.t('The certificate of {0} was not issued by a trusted authority.', server)
+            : l10n.t(
+                'The certificate of {0} was not issued by a trusted authority in {1}.',
+                server,
+                failure.caFile,
+              ),
         advice: l10n.t("Choose the issuing CA's certificate, as a PEM file or Java key store."),
+      };
+    case 'expiredCertificate':
+      return {
+        reason: l10n.t(
+          'The certificate of {0}, or its issuer, has expired or is not valid yet.',
+          server,
+        ),
+        advice: l10n.t('Renew it, or check this machine’s clock.'),
+      };
+    case 'misusedCertificate':
+      return {
+        reason: l10n.t(
+          'The certificate of {0} may not be used by a server, or its issuer may not sign certificates.',
+          server,
+        ),
+        advice: l10n.t('Have a CA reissue it for serverAuth and digitalSignature.'),
       };
     case 'wantsCertificate':
       return {

@@ -2,7 +2,7 @@ import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { sentences } from '../../domain/common/joinText';
 
-/** Connecting cannot succeed until the user installs or converts something on this machine. */
+/** Connecting cannot succeed until the user installs or corrects something on this machine. */
 export class SetupError extends UserError {
   override readonly name = 'SetupError';
 

@@ -4,6 +4,7 @@ import type { ConnectFailure, PlainFailureKind } from '../api/connectFailure';
 import { NoTicket, SetupError, SshLoginStopped, UnknownServer } from '../api/setupError';
 import { UnexpectedTlsError } from '../wire/frames';
 import { MappedPortClosed, TOO_MANY_CONNECTIONS } from './dial';
+import { UNTRUSTED } from './tlsErrors';
 
 /** The server closed the connection instead of replying to the handshake. */
 export class HandshakeRefused extends Error {
@@ -29,7 +30,14 @@ const KINDS: readonly [PlainFailureKind, RegExp][] = [
   ['unknownHost', /^(ENOTFOUND|EAI_\w+|ENODATA)$/],
   ['refused', /^ECONNREFUSED$/],
   ['silent', /^(ETIMEDOUT|ENETUNREACH|EHOSTDOWN|ENETDOWN)$/],
-  ['untrusted', /^(UNABLE_TO_\w+|SELF_SIGNED_\w+|DEPTH_ZERO_\w+|CERT_UNTRUSTED)$/],
+  ['untrusted', UNTRUSTED],
+  ['expiredCertificate', /^CERT_(HAS_EXPIRED|NOT_YET_VALID)$/],
+  [
+    'misusedCertificate',
+    /^(INVALID_(CA|PURPOSE)|PATH_LENGTH_EXCEEDED|ERR_SSL_KEY_USAGE_BIT_INCORRECT)$/,
+  ],
+  // Which field of a plaintext reply is rejected first depends on the library's version.
+  ['speaksNoTls', /^ERR_SSL_(WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG)$/],
   ['wantsCertificate', /^ERR_SSL_[\w/]+_ALERT_(\w+_CERTIFICATE|CERTIFICATE_\w+|UNKNOWN_CA)$/],
   ['hungUp', /^(EPIPE|ECONNRESET)$/],
 ];
@@ -48,13 +56,21 @@ export function classifyFailure(server: string, error: unknown): ConnectFailure 
   if (error instanceof SetupError) {
     return { server, message, kind: 'needsSetup', reason: error.reason, remedy: error.remedy };
   }
-  const { code, cert } = (error ?? {}) as { code?: unknown; cert?: PeerCertificate };
+  const { code, cert, caFile } = (error ?? {}) as {
+    code?: unknown;
+    cert?: PeerCertificate;
+    caFile?: string;
+  };
   if (code === 'EHOSTUNREACH') return { server, message, kind: 'silent', hasNoRoute: true };
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     return { server, message, kind: 'otherName', names: listCertificateNames(cert) };
   }
+  // Node.js has no code for OpenSSL's "key usage does not include certificate signing".
+  if (code === 'UNSPECIFIED' && message.includes('key usage')) {
+    return { server, message, kind: 'misusedCertificate' };
+  }
   const [kind = 'other'] = KINDS.find(([, codes]) => codes.test(String(code))) ?? [];
-  return { server, message, kind };
+  return { server, message, kind, ...(caFile !== undefined && { caFile }) };
 }
 
 interface PeerCertificate {

@@ -15,7 +15,7 @@ import type { TlsOptions } from '../api/clientOptions';
 import { formatHost, type HostPort, applyAddressMap } from '../api/connectString';
 import { shuffled } from './hosts';
 import { connectThroughSsh } from './ssh';
-import { connectTls } from './tls';
+import { connectTls, VERIFIED } from './tls';
 import { getTunnel } from './tunnel';
 
 export interface DialOptions {
@@ -179,7 +179,7 @@ async function open(
       else socket.once('connect', () => clearTimeout(timer));
     }
     options.signal.addEventListener('abort', onAbort, { once: true });
-    socket.once(tls ? 'secureConnect' : 'connect', () => {
+    socket.once(tls ? VERIFIED : 'connect', () => {
       settle();
       socket.off('error', onError);
       done(socket);

@@ -9,6 +9,7 @@ import {
   isOutdatedEncryption,
   isPkcs12,
 } from './pkcs12';
+import { reasonOf } from './tlsErrors';
 
 /** The format and contents of a certificate or key file. */
 export type KeyMaterial =
@@ -70,9 +71,12 @@ export function needsPassphrase(material: KeyMaterial): boolean {
   return 'isLocked' in material && material.isLocked;
 }
 
+/** How OpenSSL and BoringSSL report bytes that are not a key. */
+const UNDECODABLE = /DECODER routines|DECODE_ERROR|ASN\.?1 encoding routines/i;
+
 /**
  * Tries a passphrase on a key. Returns undefined on success, otherwise `wrong`, `outdated` (an
- * unsupported cipher) or OpenSSL's error.
+ * unsupported cipher) or the library's reason.
  */
 export function checkPassphrase(
   content: Uint8Array,
@@ -87,10 +91,10 @@ export function checkPassphrase(
     return undefined;
   } catch (error) {
     if (isPkcs12(content) && isOutdatedEncryption(error)) return 'outdated';
-    const cause = messageOf(error);
+    const cause = reasonOf(error);
     // A PEM key has no checksum, so one wrong passphrase in 256 yields valid padding and then fails
     // to decode. A malformed file gives the same error, but for every passphrase.
-    const isGarbled = cause.includes('DECODER routines') && rejectsOtherPassphrases(bytes);
+    const isGarbled = UNDECODABLE.test(messageOf(error)) && rejectsOtherPassphrases(bytes);
     return isWrongPassphrase(cause) || isGarbled ? 'wrong' : { cause };
   }
 }

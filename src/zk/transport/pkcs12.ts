@@ -8,11 +8,14 @@ import { toPem } from './javaKeyStore';
 /** The content of an `EncryptedContentInfo` is implicitly tagged. */
 const IMPLICIT = 0x80;
 const OBJECT = 0x06;
+const SET = 0x31;
 
 /** DER-encoded object identifiers, in hex. */
 const PBES2 = '2a864886f70d01050d';
 const CERTIFICATE = '2a864886f70d010c0a0103';
 const KEY = Buffer.from('2a864886f70d010c0a0102', 'hex');
+/** The attributes that make a certificate an entry: `localKeyId`, and Java's `trustedKeyUsage`. */
+const ENTRY_ATTRIBUTES = ['2a864886f70d010915', '6086480186f966adca7b0101'];
 const CIPHERS: Readonly<Record<string, string>> = {
   '60864801650304012a': 'aes-256-cbc',
   '608648016503040102': 'aes-128-cbc',
@@ -55,7 +58,7 @@ export const hasPrivateKey = (content: Uint8Array): boolean => Buffer.from(conte
 
 /**
  * Extracts the certificates from a PKCS#12 file as PEM. Unlike Node.js, this also handles files
- * without a key. Throws if the passphrase is wrong or the encryption predates PBES2 (Java 8 to
+ * without a key. It leaves out the issuers in a key's chain, which Java doesn't trust. Throws if the passphrase is wrong or the encryption predates PBES2 (Java 8 to
  * 11.0.11).
  */
 export function extractCertificates(content: Buffer, passphrase: string | undefined): string[] {
@@ -75,16 +78,24 @@ export function extractCertificates(content: Buffer, passphrase: string | undefi
 
 function readCertificates(content: Buffer, passphrase: string): string[] {
   const parts = get(content, SEQUENCE, SEQUENCE, FIELD, OCTETS, SEQUENCE);
+  const hasChain = hasPrivateKey(content);
   return parseElements(parts).flatMap((part) => {
     const inside = get(part.content, FIELD);
     const [{ tag, content: plain } = { tag: 0, content: inside }] = parseElements(inside);
     const bags = tag === OCTETS ? plain : decrypt(get(plain, SEQUENCE), passphrase);
     return parseElements(get(bags, SEQUENCE)).flatMap((bag) =>
-      get(bag.content, OBJECT).toString('hex') === CERTIFICATE
+      get(bag.content, OBJECT).toString('hex') === CERTIFICATE &&
+      (!hasChain || isEntry(bag.content))
         ? [toPem('CERTIFICATE', get(bag.content, FIELD, SEQUENCE, FIELD, OCTETS))]
         : [],
     );
   });
+}
+
+function isEntry(bag: Buffer): boolean {
+  return parseElements(bag)
+    .flatMap(({ tag, content }) => (tag === SET ? parseElements(content) : []))
+    .some(({ content }) => ENTRY_ATTRIBUTES.includes(get(content, OBJECT).toString('hex')));
 }
 
 /** The code that Node.js reports for a PKCS#12 file whose cipher OpenSSL 3 has retired. */

@@ -134,7 +134,7 @@ describe('TLS', () => {
     [
       'an authority that is not trusted',
       () => ({ caFile: files.file('other-ca.crt') }),
-      ...([/verif|self|issuer/, 'untrusted'] as const),
+      ...([/other-ca\.crt/, 'untrusted'] as const),
     ],
     ['no authority of ours at all', () => ({}), /verif|self|issuer/, 'untrusted'],
     [
@@ -145,7 +145,7 @@ describe('TLS', () => {
     [
       'a wrong passphrase',
       () => ({ pfxFile: files.file('client.p12'), passphrase: 'wrong' }),
-      ...([/mac verify|password/i, 'other'] as const),
+      ...([/does not unlock .*client\.p12/, 'needsSetup'] as const),
     ],
     ['plain text on the TLS port', () => undefined, /expect TLS/, 'speaksTls'],
   ];

@@ -53,6 +53,9 @@ const secureServer = (jaas: string) =>
     jvmFlags: [`-Djava.security.auth.login.config=${jaas}`],
   });
 
+/** Electron's BoringSSL still has the ciphers that OpenSSL 3 has retired. */
+const READS_LEGACY_KEYS = 'electron' in process.versions;
+
 const digest = (login: string) => [{ scheme: 'digest', auth: bytes(login) }];
 
 beforeAll(async () => {
@@ -182,8 +185,11 @@ describe('the connection wizard', () => {
     const refused = /legacy\.p12 uses outdated .* openssl pkcs12 -legacy/;
     await wizard(
       [...withTls(), { type: tls.file('trust-legacy.p12'), refused }, file('ca.crt')],
-      [...CLIENT_CERTIFICATE, file("ann's legacy.p12"), { type: PASSPHRASE, refused }, 'back'],
-      [...CLIENT_CERTIFICATE, file('client.p12'), { type: PASSPHRASE }, SAVE],
+      [...CLIENT_CERTIFICATE, file("ann's legacy.p12")],
+      READS_LEGACY_KEYS
+        ? []
+        : [{ type: PASSPHRASE, refused }, 'back', ...CLIENT_CERTIFICATE, file('client.p12')],
+      [{ type: PASSPHRASE }, SAVE],
     );
   });
 
@@ -289,7 +295,8 @@ test('zkw reports a legacy PKCS#12 file and suggests a working conversion comman
   };
   await convert(tls.file('trust-legacy.p12'), '--ca');
   const ca = ['--ca', tls.file('trust-legacy.p12.pem')];
-  await convert(tls.file("ann's legacy.p12"), ...ca, '--cert');
-  const outcome = await list(...ca, '--cert', tls.file("ann's legacy.p12.pem"));
+  const own = tls.file("ann's legacy.p12");
+  if (!READS_LEGACY_KEYS) await convert(own, ...ca, '--cert');
+  const outcome = await list(...ca, '--cert', READS_LEGACY_KEYS ? own : `${own}.pem`);
   expect(outcome).toMatchObject({ code: 0, stderr: '' });
 });

@@ -211,7 +211,7 @@ test('fails when a plaintext client port is used for AdminServer or TLS requests
 
 describe('untrusted TLS certificates', () => {
   test.each<[string, () => ServerCommandOptions, RegExp]>([
-    ['rejects a certificate from another CA', () => trusting('other-ca.crt'), /verif|self|issuer/],
+    ['rejects a certificate from another CA', () => trusting('other-ca.crt'), /other-ca\.crt/],
     ['rejects a certificate when no CA is configured', () => ({ tls: {} }), /verif|self|issuer/],
     ['reports a missing CA file', () => trusting('nowhere.crt'), /nowhere\.crt/],
   ])('%s', async (_, options, reason) => {

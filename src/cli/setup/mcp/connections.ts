@@ -19,6 +19,7 @@ import { toSubject } from '../../../services/znodes/identity/subject';
 import type { ZkClient } from '../../../zk/api/client';
 import type { Route } from '../../../zk/api/sharesServer';
 import { createNodeClient } from '../../../zk/engine/nodeClient';
+import { trustSystemForFetch } from '../../../zk/transport/trust';
 import { UsageError } from '../../shared/command';
 import {
   createRateLimiter,
@@ -109,6 +110,7 @@ async function withSource<T>(
 ): Promise<T> {
   const route = { connectString, ...access };
   const prometheus = saved?.prometheus;
+  if (prometheus) trustSystemForFetch(prometheus.url);
   const credentials = process.env['ZKW_PROMETHEUS_AUTH'];
   let sampler: EnsembleSampler | undefined;
   try {

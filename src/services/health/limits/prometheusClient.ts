@@ -1,4 +1,3 @@
-import { messageOf } from '../../../base/assert';
 import { Limiter } from '../../../base/async';
 import { isObject, tryParseJson } from '../../../base/json';
 import * as l10n from '../../../base/l10n';
@@ -10,6 +9,7 @@ import { readStream } from '../../../zk/admin/serverExchange';
 import { excerpt } from '../../../zk/admin/serverText';
 import { isLoopback } from '../../../zk/api/connectString';
 import { ServerCommandError } from '../../../zk/api/serverCommandError';
+import { reasonOf } from '../../../zk/transport/tlsErrors';
 
 export interface PrometheusOptions extends PrometheusSettings {
   /** `user:password` for basic authentication, or else a bearer token. */
@@ -181,7 +181,7 @@ export class PrometheusClient {
       l10n.t(
         'Prometheus at {0} cannot be reached ({1}). Check the URL and the network.',
         host,
-        excerpt(messageOf(first)),
+        excerpt(reasonOf(first)),
       ),
     );
   }

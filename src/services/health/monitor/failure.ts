@@ -29,6 +29,8 @@ export function explainQueryError(
   const text = describeFailure(known);
   switch (known.kind) {
     case 'untrusted':
+    case 'expiredCertificate':
+    case 'misusedCertificate':
     case 'otherName':
     case 'wantsCertificate':
       return { failure: 'certificate', ...text };
@@ -45,7 +47,7 @@ export function explainQueryError(
     case 'hungUp':
       return { failure: 'refused', reason: text.reason };
     case 'other': {
-      // OpenSSL's codes for an expired, revoked or otherwise invalid certificate.
+      // OpenSSL's codes for a revoked or otherwise invalid certificate.
       const failure = code.startsWith('CERT_') ? 'certificate' : 'refused';
       return { failure, reason: l10n.t('Cannot connect to {0}: {1}.', name, quote(error.cause)) };
     }

@@ -12,6 +12,7 @@ import {
   parseConnectString,
   parseService,
 } from '../../../zk/api/connectString';
+import { trustsSystemAuthorities } from '../../../zk/transport/trust';
 import { askPrometheus } from '../../shared/prompts/askPrometheus';
 import type { InputPrompt, PickItem } from '../../shared/prompts/prompter';
 import { askAuth, askPrincipal, methodItems } from './credentials';
@@ -85,7 +86,10 @@ function listFields(wizard: Wizard): PickItem<WizardField>[] {
   add('route', 'remote', l10n.t('SSH or Kubernetes'), gateway);
   add('security', 'lock', l10n.t('Encryption'), findLabel(securityItems(), security));
   if (security !== 'none') {
-    const authorities = draft.caFile || l10n.t('Same as VS Code');
+    const defaults = trustsSystemAuthorities()
+      ? l10n.t('System and public CAs')
+      : l10n.t('Public CAs only');
+    const authorities = draft.caFile || defaults;
     add('authorities', 'blank', l10n.t('Certificate authorities'), authorities);
     const check = findLabel(serverNameItems(), draft.verifyServerName);
     add('serverName', 'blank', l10n.t('Host name verification'), check);

@@ -2,6 +2,7 @@ import * as l10n from '../../../base/l10n';
 import { locateFile } from '../../../domain/znodes/connection/connectionTls';
 import { checkFiles, readKeyMaterial, validateFile } from '../../../zk/transport/certificateFiles';
 import { outdatedStoreError } from '../../../zk/transport/pkcs12';
+import { trustsSystemAuthorities } from '../../../zk/transport/trust';
 import { ButtonPressed, type InputPrompt } from '../../shared/prompts/prompter';
 import { validatePassphrase } from '../credentials';
 import { buildSecretScope, type Wizard } from './draft';
@@ -10,7 +11,9 @@ export async function askAuthorities(wizard: Wizard): Promise<void> {
   const { draft, files } = wizard;
   const text = await askFile(wizard, {
     ...wizard.header,
-    prompt: l10n.t('CAs to trust: a PEM file or key store. Leave empty to use VS Code’s.'),
+    prompt: trustsSystemAuthorities()
+      ? l10n.t('CAs to trust: a PEM file or key store. Leave empty for system and public CAs.')
+      : l10n.t('CAs to trust: a PEM file or key store. Leave empty for public CAs only.'),
     placeholder: '~/zookeeper/ca.pem',
     value: draft.caFile,
     validate: async (text) => {

@@ -82,6 +82,8 @@ function listRemedies(
       return [{ label: l10n.t('Use TLS'), change: { security: 'tls' } }, editAddress];
     case 'speaksNoTls':
       return [{ label: l10n.t('Change Security…'), field: 'security' }, editAddress];
+    case 'expiredCertificate':
+    case 'misusedCertificate':
     case 'notServing':
     case 'tooMany':
     case 'tlsFailed':

@@ -1,6 +1,5 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { codeOf } from '../../../../src/base/assert';
 import { sendFourLetterWord } from '../../../../src/zk/admin/fourLetterWords';
@@ -40,9 +39,9 @@ test('leaves no connection open when aborted while loading TLS files', async () 
   const stop = new AbortController();
   const host = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
   const tls = {
-    get caFile() {
+    get passphrase() {
       stop.abort(new Error('given up'));
-      return fileURLToPath(import.meta.url);
+      return 'unused';
     },
   };
   const dialled = dial(host, { timeoutMs: 60_000, signal: stop.signal, tls });

@@ -5,7 +5,7 @@ import { checkPassphrase } from '../../../../src/zk/transport/keyMaterial';
 const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
 // PKCS#8 fails the same way, but takes five times as long to try.
 const key = Buffer.from(
-  privateKey.export({ type: 'sec1', format: 'pem', cipher: 'aes128', passphrase: 'open' }),
+  privateKey.export({ type: 'sec1', format: 'pem', cipher: 'aes-128-cbc', passphrase: 'open' }),
 );
 
 it('recognizes every wrong passphrase, even one that decrypts to valid padding', () => {

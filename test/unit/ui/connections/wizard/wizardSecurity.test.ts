@@ -1,5 +1,5 @@
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
-import { rootCertificates } from 'node:tls';
+import nodeTls, { rootCertificates } from 'node:tls';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { WizardRequest } from '../../../../../src/ui/connections/wizard/wizard';
 import { FakeFiles } from '../../../../fakes/files';
@@ -49,6 +49,12 @@ describe('TLS in the wizard', () => {
     const { tested, result } = await run([TLS, SAVE]);
     expect(result.answers).toMatchObject({ tls: {}, auth: 'none' });
     expect(tested).toEqual([{ connectString: 'zk1:2181', tls: {} }]);
+  });
+
+  it("promises the system's CAs only if the runtime can list them", async () => {
+    const { user } = await run([TLS, AUTHORITIES, enter(''), SAVE]);
+    const promise = 'getCACertificates' in nodeTls ? 'system and public CAs' : 'public CAs only';
+    expect(user.asked.join('\n')).toContain(`Leave empty for ${promise}.`);
   });
 
   it('leads from the address to mutual TLS, one failure at a time', async () => {
