@@ -1,5 +1,5 @@
 import { lookup, lookupService } from 'node:dns/promises';
-import { createRequire } from 'node:module';
+import Module, { createRequire } from 'node:module';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
 import { messageOf } from '../../base/assert';
 import { Limiter, within } from '../../base/async';
@@ -157,12 +157,33 @@ function loadKerberos(appRoot: string | undefined): KerberosPackage {
     let entry: string | undefined;
     try {
       entry = require.resolve(join(folder, 'kerberos'));
-      return require(entry) as KerberosPackage;
+      return requireFrom(folder, entry) as KerberosPackage;
     } catch (error) {
       if (entry !== undefined) loadFailure ??= `${entry}: ${messageOf(error).split('\n', 1)[0]}`;
     }
   }
   throw createSetupError(loadFailure, appRoot !== undefined);
+}
+
+/**
+ * Loads a package whose dependencies are next to it in `folder`. Node.js only searches folders named
+ * `node_modules`, and has no public way to add an archive once it has started.
+ */
+function requireFrom(folder: string, entry: string): unknown {
+  const require = createRequire(entry);
+  if (!folder.endsWith('.asar')) return require(entry);
+  const loader = Module as unknown as { _nodeModulePaths: (from: string) => string[] };
+  const listPaths = loader._nodeModulePaths;
+  loader._nodeModulePaths = (from) => {
+    const paths = listPaths(from);
+    // The copies that are nested in a package come first.
+    return paths.toSpliced(paths.findLastIndex((path) => path.includes('.asar')) + 1, 0, folder);
+  };
+  try {
+    return require(entry);
+  } finally {
+    loader._nodeModulePaths = listPaths;
+  }
 }
 
 /**

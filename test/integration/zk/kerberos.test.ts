@@ -9,7 +9,7 @@ import { parseProfiles } from '../../../src/domain/znodes/connection/connections
 import { installZkw } from '../../../src/ui/terminal/installZkw';
 import type { ClientOptions, KerberosOptions } from '../../../src/zk/api/clientOptions';
 import { PASSWORD, REALM, startKerberos } from '../../tools/kerberos.mjs';
-import { ensureKerberosModule } from '../../tools/kerberosModule.mjs';
+import { ensureKerberosArchive, ensureKerberosModule } from '../../tools/kerberosModule.mjs';
 import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';
 import { closeAll, connected, errorOf, newClient } from '../engineSupport';
@@ -204,8 +204,16 @@ describe('zkw', () => {
       auth: 'kerberos',
       serverPrincipal: 'zookeeper/zk.test',
     };
+    // Only the desktop packs its modules, and only Electron can read the archive.
+    const root = process.versions['electron'] ? await ensureKerberosArchive() : appRoot;
     const bin = await installZkw(
-      { folder: kerberos.file('zkw'), node: process.execPath, program, appRoot, isWindows: false },
+      {
+        folder: kerberos.file('zkw'),
+        node: process.execPath,
+        program,
+        appRoot: root,
+        isWindows: false,
+      },
       { connections: parseProfiles([saved], 'user').profiles, overridden: [] },
     );
     const env = { ...process.env, NODE_PATH: '' };
