@@ -31,6 +31,7 @@ const PARTS = {
   znodes: { integration: /znodes\// },
   client: { integration: /./ },
   versions: { 'integration-3.9': /./, 'host-newest': /./ },
+  electron: { 'unit-electron': /./, 'integration-electron': /./ },
   clicks: { ui: /clicks|sample/ },
   'editor-rollouts': { ui: /rollout/ },
   editor: { ui: /./ },

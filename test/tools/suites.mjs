@@ -82,6 +82,13 @@ const LESS_VERSIONED =
 /** Except in long runs, the slowest of those run only against the newer version. */
 const NEWER_ONLY = /\/(engineSecurity|ensembleLive|serverCommands)\./;
 
+/** The tests of TLS, key stores, SASL and the terminal, where Electron differs from Node.js. */
+const ON_ELECTRON = {
+  unit: /\/zk\/(admin|auth|transport)\/|\/(connectionCommands|installZkw|wizardSecurity)\./,
+  integration:
+    /\/(certificates|(engine|link)Security|kerberos|serverCommands|tlsFailures|zkwTerminal)\./,
+};
+
 const isLong = () => Boolean(process.env['ZKW_LONG']);
 
 /** @type {Result} */
@@ -102,6 +109,8 @@ export const SUITES = [
     ['Maven'],
   ),
   { ...vitest('unit'), needsBuild: false, programs: () => [] },
+  electron('unit'),
+  electron('integration'),
   // The linter also reports type errors, so `npm run typecheck` would only repeat it.
   check('lint', 'run -s lint'),
   check('format', 'run -s format -- --check'),
@@ -137,8 +146,9 @@ function vitest(name, includes = () => true, shared = []) {
   /** @type {Suite['files']} */
   const files = (filters) => testFiles(name.replace(/-.*/, ''), filters).filter(includes);
   const report = join(REPORTS, `${name}.json`);
+  const project = name.replace(/-electron$/, '');
   const program = join(PROJECT, 'node_modules/vitest/vitest.mjs');
-  const args = [program, 'run', '--config', 'test/vitest.config.mjs', '--project', name];
+  const args = [program, 'run', '--config', 'test/vitest.config.mjs', '--project', project];
   const jsonReporter = join(PROJECT, 'test/tools/jsonReporter.mjs');
   const reporters = [
     '--reporter=default',
@@ -157,6 +167,25 @@ function vitest(name, includes = () => true, shared = []) {
     }),
     result: (code, filters) =>
       resultOf(code, () => vitestResult(readReport(report), name === 'ui' ? filters : [])),
+  };
+}
+
+/**
+ * Creates a suite that runs some of a project's files on Electron.
+ * @param {keyof typeof ON_ELECTRON} project
+ * @returns {Suite}
+ */
+function electron(project) {
+  const suite = vitest(`${project}-electron`, (file) => ON_ELECTRON[project].test(file));
+  return {
+    ...suite,
+    group: 'long',
+    programs: (filters) => [...suite.programs(filters), 'Electron'],
+    skip: (filters, missing) => ({ ...NOTHING, unmet: suite.files(filters).map(() => missing) }),
+    command: (filters) => {
+      const { program, args } = suite.command(suite.files(filters));
+      return { program, args: [join(PROJECT, 'test/tools/run-electron.mjs'), ...args] };
+    },
   };
 }
 

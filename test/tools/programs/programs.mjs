@@ -4,6 +4,7 @@
  * the runner installs what it can, and skips the tests of what is still missing.
  */
 
+import { findElectron } from '../electron.mjs';
 import { findChromium } from '../vscode/chromium.mjs';
 import { ensureHost } from '../vscode/install.mjs';
 import { findZooKeeper, NEWEST_RELEASE } from '../zookeeper/install.mjs';
@@ -59,6 +60,7 @@ export const PROGRAMS = {
     debian: 'maven',
     hint: 'put mvn on PATH',
     usedBy: [
+      'certificates.long.test',
       'polling.long.test',
       'habits.long.test',
       'members.long.test',
@@ -252,6 +254,12 @@ export const PROGRAMS = {
     find: onPath('micromamba'),
     hint: 'put it on PATH; it installs Solr, and PowerShell and Java for Windows',
     usedBy: ['applications/solr', 'tools/windowsPrograms'],
+  },
+  Electron: {
+    find: findElectron,
+    debian: 'libgtk-3-0 libnss3 libasound2 libgbm1',
+    hint: 'it needs Linux, and micromamba on PATH',
+    usedBy: ['tools/run-electron'],
   },
   containerd: {
     find: () =>
