@@ -183,8 +183,14 @@ function electron(project) {
     programs: (filters) => [...suite.programs(filters), 'Electron'],
     skip: (filters, missing) => ({ ...NOTHING, unmet: suite.files(filters).map(() => missing) }),
     command: (filters) => {
-      const { program, args } = suite.command(suite.files(filters));
-      return { program, args: [join(PROJECT, 'test/tools/run-electron.mjs'), ...args] };
+      const files = suite.files(filters);
+      // Without any argument, vitest would run the whole project.
+      const { program, args } = suite.command(files.length > 0 ? files : filters);
+      return {
+        program,
+        args: [join(PROJECT, 'test/tools/run-electron.mjs'), ...args],
+        env: { ZKW_LONG: '1' },
+      };
     },
   };
 }

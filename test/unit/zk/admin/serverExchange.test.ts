@@ -9,6 +9,7 @@ import { readAdminCommand } from '../../../../src/zk/admin/adminServer';
 import { saveSnapshot } from '../../../../src/zk/admin/adminSnapshot';
 import { sendFourLetterWord } from '../../../../src/zk/admin/fourLetterWords';
 import type { ServerCommandOptions } from '../../../../src/zk/admin/serverExchange';
+import { classifyFailure } from '../../../../src/zk/transport/classifyFailure';
 
 const HOST = '127.0.0.1';
 const OK = 'HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n\r\n';
@@ -147,6 +148,14 @@ test('falls back to HTTP for a snapshot if the AdminServer has no TLS, but never
   await expect(save('digest ann:secret')).rejects.toThrow('does not use TLS');
   expect(asked).toBe(3);
 });
+
+// Most runtimes report the first for an HTTP reply, but Node.js 22.22.0 reports the second.
+test.each(['ERR_SSL_WRONG_VERSION_NUMBER', 'ERR_SSL_PACKET_LENGTH_TOO_LONG'])(
+  'takes %s for a port without TLS',
+  (code) => {
+    expect(classifyFailure('zk1:8080', { code }).kind).toBe('speaksNoTls');
+  },
+);
 
 test('reports why a TLS handshake for a snapshot failed, instead of blaming the AdminServer setting', async () => {
   const handshakeFailureAlert = Buffer.from([21, 3, 3, 0, 2, 2, 40]);
