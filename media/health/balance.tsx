@@ -5,38 +5,20 @@ import type {
   BalanceRequest,
   BalanceState,
   ClientRow,
-  RestartAnswer,
   TopTables,
 } from '../../src/protocol/balance';
-import { Bar, Button, Disclosure, Table, ToneSymbol } from '../shared/components';
+import { Bar, Button, Disclosure, Table } from '../shared/components';
 import { useHealth } from './context';
 import { ActionButton, Remark, RevealLink } from './controls';
 
-const TONES = { unsafe: 'error', caution: 'warning', unknown: 'unknown', safe: 'healthy' } as const;
-
 const ask = (request: BalanceRequest) => ({ type: 'balance', request }) as const;
 
-/** Shows where the clients are, and where they would go in a restart. */
-export function LoadBalance({ scenarios, scenario, chart, restart }: BalanceState) {
-  const { post } = useHealth();
+/** Shows where the clients are. */
+export function LoadBalance({ chart }: BalanceState) {
   if (!chart) return null;
   return (
     <Disclosure id="balance" title={l10n.t('Load balance')}>
       <p class="controls">
-        <select
-          aria-label={l10n.t('Is it safe to restart?')}
-          value={scenario}
-          onChange={(event) => post(ask({ kind: 'scenario', id: event.currentTarget.value }))}
-        >
-          {scenarios.map(({ id, label }) => (
-            <option key={id} value={id}>
-              {label}
-            </option>
-          ))}
-        </select>
-        {restart && (
-          <ActionButton message={{ type: 'restart' }}>{l10n.t('Rolling Restart…')}</ActionButton>
-        )}
         <ActionButton message={{ type: 'rebalance' }}>{l10n.t('Rebalance Clients…')}</ActionButton>
       </p>
       <Table
@@ -59,34 +41,7 @@ export function LoadBalance({ scenarios, scenario, chart, restart }: BalanceStat
           })),
         ]}
       />
-      {restart && <Restart {...restart} />}
     </Disclosure>
-  );
-}
-
-function Restart({ level, title, reasons, heldZnodes, moreHeld, note }: RestartAnswer) {
-  return (
-    <div class="restart" data-tone={TONES[level]}>
-      <h2 aria-live="polite">{title}</h2>
-      <ul class="plain">
-        {reasons.map(({ level, text }) => (
-          <li key={text}>
-            <ToneSymbol tone={TONES[level]} /> {text}
-          </li>
-        ))}
-      </ul>
-      {heldZnodes.length > 0 && (
-        <Disclosure id="held-znodes" title={l10n.t('What the clients hold')}>
-          {heldZnodes.map((znode) => (
-            <div>
-              <RevealLink link={znode} /> <span class="note">{znode.kind}</span>
-            </div>
-          ))}
-          {moreHeld > 0 && <div class="note">{l10n.t('and {0} more', moreHeld)}</div>}
-        </Disclosure>
-      )}
-      <p class="note">{note}</p>
-    </div>
   );
 }
 

@@ -2,7 +2,7 @@ import { useMemo, useState } from 'preact/hooks';
 import * as l10n from '../../src/base/l10n';
 import { valueText } from '../../src/domain/common/numbers';
 import { formatDate } from '../../src/domain/common/time';
-import { describeUnknownLimit, limitColumns } from '../../src/domain/health/limits/limitText';
+import { limitColumns } from '../../src/domain/health/limits/limitText';
 import type { LimitChart, LimitRow, LimitsRequest, LimitsState } from '../../src/protocol/limits';
 import type { ChartLine, LineChartData } from '../shared/chartGeometry';
 import { Bar, Button, Disclosure, Table } from '../shared/components';
@@ -13,7 +13,7 @@ import { ActionButton, Remark, PlainTable } from './controls';
 const request = (kind: Exclude<LimitsRequest['kind'], 'chartHistory'>) =>
   ({ type: 'limits', request: { kind } }) as const;
 
-/** The *Limits* section: is the ensemble big enough, and until when? */
+/** The *Limits* section: what runs out first, and when? */
 export function Limits() {
   const { status, limits } = useHealth();
   if (status.connection !== 'live') return null;
@@ -35,7 +35,7 @@ export function Limits() {
           </ActionButton>
         </p>
       )}
-      {limits && <KnownLimits {...limits} />}
+      {limits && <LimitTable {...limits} />}
       <p class="controls">
         <ActionButton message={{ type: 'savePlan' }}>{l10n.t('Save as Plan')}</ActionButton>
         <ActionButton message={{ type: 'choosePlan' }}>{l10n.t('Compare with Plan…')}</ActionButton>
@@ -50,8 +50,7 @@ export function Limits() {
   );
 }
 
-function KnownLimits({ rows: all, detail }: LimitsState) {
-  const rows = all.filter(({ isUnknown }) => !isUnknown);
+function LimitTable({ rows, detail }: LimitsState) {
   const [chosen, choose] = useState<string>();
   const shown = rows.find(({ name }) => name === chosen) ?? rows[0];
   if (!shown) return null;
@@ -78,9 +77,13 @@ function KnownLimits({ rows: all, detail }: LimitsState) {
           { title: utilization, kind: 'number', cell: ({ share }) => share },
           {
             title: '',
-            cell: ({ fraction, isNear }) =>
-              fraction !== undefined && (
-                <Bar fraction={fraction} tone={isNear ? 'warning' : undefined} />
+            cell: ({ name, fraction, isNear, isUnknown }) =>
+              isUnknown ? (
+                <MeasureLimit name={name} />
+              ) : (
+                fraction !== undefined && (
+                  <Bar fraction={fraction} tone={isNear ? 'warning' : undefined} />
+                )
               ),
           },
           ...(rows.some(({ hasForecast }) => hasForecast) ? [dates] : []),
@@ -94,12 +97,11 @@ function KnownLimits({ rows: all, detail }: LimitsState) {
   );
 }
 
-/** A list item with what is known of a limit, and the action that measures it. */
-export function UnknownLimit({ name, title, used, note, chart }: LimitRow) {
+/** The action that measures an unknown limit, if there is one. */
+function MeasureLimit({ name }: Pick<LimitRow, 'name'>) {
   const { scan } = useHealth().status;
   return (
-    <li data-limit={name}>
-      {describeUnknownLimit(title, used)} <span class="note">{note}</span>{' '}
+    <>
       {name === 'throughput' && (
         <ActionButton look="link" message={{ type: 'loadTest' }}>
           {l10n.t('Load Test…')}
@@ -110,8 +112,7 @@ export function UnknownLimit({ name, title, used, note, chart }: LimitRow) {
           {l10n.t('Measure')}
         </ActionButton>
       )}
-      {chart && <LimitFigure title={title} chart={chart} />}
-    </li>
+    </>
   );
 }
 

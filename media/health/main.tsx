@@ -29,7 +29,7 @@ import { ChartSection } from './chartSection';
 import { HealthContext, type Preferences, useHealth } from './context';
 import { ActionButton, Copyable } from './controls';
 import { Findings } from './findings';
-import { Limits, UnknownLimit } from './limitsSection';
+import { Limits } from './limitsSection';
 import { Rollout } from './rollout';
 import { Servers } from './servers';
 import '../shared/page.css';
@@ -248,11 +248,10 @@ function ClaimsSection() {
   );
 }
 
-/** The skipped rules and the unknown limits, with what would settle them. */
+/** The skipped rules, with what would settle them. */
 function NotCheckedSection() {
-  const { status, limits } = useHealth();
-  const unknown = limits?.rows.filter(({ isUnknown }) => isUnknown) ?? [];
-  if (status.notChecked.length + unknown.length === 0) return null;
+  const { status } = useHealth();
+  if (status.notChecked.length === 0) return null;
   return (
     <Disclosure id="gaps" title={l10n.t('Not checked')}>
       <ul class="plain">
@@ -262,9 +261,6 @@ function NotCheckedSection() {
             <span class="note">{reason}</span>{' '}
             {setting && <Copyable text={setting.line} label={l10n.t('Copy for {0}', setting.to)} />}
           </li>
-        ))}
-        {unknown.map((row) => (
-          <UnknownLimit key={row.name} {...row} />
         ))}
       </ul>
     </Disclosure>

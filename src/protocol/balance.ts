@@ -6,9 +6,7 @@ export interface ZnodeLink {
   readonly path: string | undefined;
 }
 
-export type RestartLevel = 'unsafe' | 'caution' | 'unknown' | 'safe';
-
-/** The clients on each server, now and after each step of a scenario. */
+/** The clients on each server, now and if they were balanced. */
 export interface ClientChart {
   /** The first column is the current state. */
   readonly columns: readonly string[];
@@ -18,18 +16,6 @@ export interface ClientChart {
     /** `share` is the bar's length from 0 to 1, and undefined if the count is unknown. */
     readonly cells: readonly { readonly text: string; readonly share: number | undefined }[];
   }[];
-}
-
-/** The answer to "is it safe to restart now?" */
-export interface RestartAnswer {
-  readonly level: RestartLevel;
-  readonly title: string;
-  readonly reasons: readonly { readonly level: RestartLevel; readonly text: string }[];
-  readonly heldZnodes: readonly (ZnodeLink & { readonly kind: string })[];
-  /** How many held znodes are not listed. */
-  readonly moreHeld: number;
-  /** The assumptions of the prediction, and how old its data is. */
-  readonly note: string;
 }
 
 /** A row for an address, or for one of its sessions. */
@@ -54,13 +40,8 @@ export interface TopTables {
 }
 
 export interface BalanceState {
-  /** The restarts to choose from. The first means none. */
-  readonly scenarios: readonly { readonly id: string; readonly label: string }[];
-  readonly scenario: string;
   /** Undefined with fewer than two serving servers. */
   readonly chart: ClientChart | undefined;
-  /** Undefined unless the scenario is a restart. */
-  readonly restart: RestartAnswer | undefined;
   readonly top: TopTables | undefined;
   /** The formatted time of `top`. */
   readonly measuredAt: string | undefined;
@@ -69,9 +50,9 @@ export interface BalanceState {
   readonly problem: string | undefined;
 }
 
-export type BalanceRequest =
-  | { readonly kind: 'scenario'; readonly id: string }
-  | { readonly kind: 'showTop' | 'measure' | 'owners' | 'watches' };
+export interface BalanceRequest {
+  readonly kind: 'showTop' | 'measure' | 'owners' | 'watches';
+}
 
 /** The section's full state, which is undefined unless the connection is live. */
 export interface BalanceUpdate {

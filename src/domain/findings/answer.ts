@@ -26,19 +26,17 @@ function findLeading(report: Report): Finding | undefined {
   );
 }
 
-/** Says what a healthy report covers. An application can be down although its znodes look right. */
+/**
+ * Says what a healthy report covers. It vouches for no application, which can be down although its
+ * znodes look right.
+ */
 function describeScope({ claims, notChecked, applications = [] }: Report): string {
   const gapsOf = (name: string) => notChecked.filter(({ system }) => system === name.toLowerCase());
-  const checked = commaList(applications.filter((name) => gapsOf(name).length === 0));
   const skipped = new Set(applications.flatMap(gapsOf).map(({ subject }) => subject));
   return sentences(
     claims ? l10n.t('ZooKeeper is working.') : l10n.t('The znodes show no problem.'),
     notChecked.some(({ isClaim }) => isClaim) &&
       l10n.t('The leader counts every voter, but some servers were not checked.'),
-    checked &&
-      (claims
-        ? l10n.t('Also checked the znodes of {0}.', checked)
-        : l10n.t('That includes those of {0}.', checked)),
     skipped.size > 0 && l10n.t('Not checked: {0}.', commaList([...skipped])),
   );
 }

@@ -72,9 +72,6 @@ export const UNBALANCED = {
   limitShare: 0.8,
 } as const;
 
-/** One client sends at least this share and rate of the requests, among this many sessions. */
-export const NOISY = { share: 0.5, requestsPerSecond: 100, sessions: 5 } as const;
-
 /** This many attempts to synchronize, over this many times `initLimit` × `tickTime`. */
 export const FAILED_SYNCS = 2;
 

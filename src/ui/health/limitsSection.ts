@@ -11,10 +11,10 @@ import { LIMIT_WARNING } from '../../domain/findings/thresholds';
 import { packRows } from '../../domain/health/charts/rows';
 import { basisOf, type Limit, isClose } from '../../domain/health/limits/assessLimits';
 import {
-  answerLimits,
   describeLimit,
   describeTrend,
   isUnknownLimit,
+  summarizeLimits,
 } from '../../domain/health/limits/limitText';
 import type { ScannedTree } from '../../domain/health/limits/usage';
 import { answeringMembers } from '../../domain/health/rules/server/history';
@@ -272,14 +272,13 @@ export function toLimitsView(
     chart: toChart(limit),
   }));
   const isWorrying = verdictOf(report) === 'warning' || rows.some(({ isNear }) => isNear);
-  const [headline, ...parts] = answerLimits(limits);
   const tile: HealthTile = {
     id: 'limit',
     title: l10n.t('Nearest limit'),
     tone: isWorrying ? 'warning' : undefined,
     ...describeNearest(limits, rows[0]?.chart),
   };
-  return { tile, headline, detail: sentences(parts), rows };
+  return { tile, ...summarizeLimits(limits), rows };
 }
 
 function describeNearest(

@@ -56,7 +56,8 @@ export class HadoopScene {
   /** Expects `zkw check` to pass, and to claim no more than it saw. */
   async expectScopedVerdict(...args: string[]): Promise<void> {
     const { code, stdout } = await this.zkw('check', ...args);
-    expect(stdout).toContain(`ZooKeeper is working. Also checked the znodes of ${this.program}.`);
+    expect(stdout).toContain('ZooKeeper is working.');
+    expect(stdout.split('\n')[0]).not.toContain(this.program);
     expect(code).toBe(0);
   }
 

@@ -77,7 +77,7 @@ export function observeScene(scene: Scene): ServerObservations {
     return { at: 1000 * t, members, configured: { voters: 3, observers: 1 } };
   });
   const details = new Map(IDS.map((id) => [`s${id}`, detailsWith({}, { heapBytes: 2 ** 34 })]));
-  return { samples, details, previousDetails: new Map() };
+  return { samples, details };
 }
 
 /** Returns what Prometheus scrapes of the named metrics, as the `input_series` of promtool. */

@@ -9,7 +9,7 @@ import {
 } from '../../simulation/growthShapes';
 import { DAY_MS, startPrometheus } from '../../tools/prometheus';
 
-const NO_SERVERS = { samples: [], details: new Map(), previousDetails: new Map() };
+const NO_SERVERS = { samples: [], details: new Map() };
 const ZNODES = 100_000;
 /** Three samples per step of the query, which must not lose a batch job of one hour. */
 const SAMPLES_PER_DAY = 72;

@@ -45,7 +45,7 @@ const FORMATS: Readonly<Record<string, Format>> = {
   keeper: (key) => KEEPER[key],
 };
 const CENTRAL = ['exporter', 'telegraf'];
-const NO_SERVERS = { samples: [], details: new Map(), previousDetails: new Map() };
+const NO_SERVERS = { samples: [], details: new Map() };
 
 let ensemble: Awaited<ReturnType<typeof startEnsemble>>;
 let addresses: string[];

@@ -44,15 +44,13 @@ describe('zkw check', () => {
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     expect(stdout).toContain(`${ensemble.connectString}: ZooKeeper is working.`);
     expect(stdout).toMatch(/^.*\n3 of 3 voters.*\n(.+\n){1,4}$/);
-    expect(stdout).not.toContain('Big enough');
+    expect(stdout).not.toContain('Nearest known limit');
   });
 
   it('prints the claims and the limits with --details', async () => {
     const { stdout } = await check('--details');
     expect(stdout).toContain('Same data: confirmed.');
-    expect(stdout).toMatch(
-      /Big enough for now, but .* not known\n[^]*one server down .* not measured/,
-    );
+    expect(stdout).toMatch(/Nearest known limit: .*; \d unknown\n[^]*one server down .* unknown/);
   });
 
   it('lists the limits without a plan, and keeps them when Prometheus is down', async () => {

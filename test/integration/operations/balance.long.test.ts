@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { withClientReader } from '../../../src/cli/operations/clientReader';
 import { sum, sumOf } from '../../../src/domain/common/arithmetic';
-import { forecastRestart } from '../../../src/domain/operations/balance/restart';
 import { LiveCheck } from '../../../src/services/health/check/liveCheck';
 import type { ClientReader } from '../../../src/services/operations/balance/clientReader';
 import { prefixCloser } from '../../../src/services/operations/balance/closers';
@@ -49,10 +48,7 @@ describe.each([3, 5])(
         const check = LiveCheck.of(reader.sampler);
         await reader.sampler.sampleNow();
         await check.refreshDetails();
-        await reader.wait(3_000);
-        await check.refreshDetails();
-        const rules = ['clients-unbalanced', 'noisy-client'];
-        return check.report.findings.filter(({ rule }) => rules.includes(rule));
+        return check.report.findings.filter(({ rule }) => rule === 'clients-unbalanced');
       });
 
     beforeAll(async () => {
@@ -71,29 +67,12 @@ describe.each([3, 5])(
     }, 300_000);
     afterAll(() => Promise.all([java.stop(), kazoo.stop(), ensemble.stop()]));
 
-    it('predicts each follower restart within four standard deviations', async () => {
-      const forecast = await read(async (reader) =>
-        forecastRestart({
-          decision: { kind: 'done' },
-          survey: await reader.survey(),
-          details: new Map(),
-          sessionStates: new Map(),
-        }),
-      );
-      expect(forecast?.steps.map(({ after }) => after !== undefined)).toEqual([
-        ...Array<boolean>(size - 1).fill(true),
-        false,
-      ]);
-      for (const { restarted, after = [] } of forecast?.steps ?? []) {
-        const server = ensemble.servers.find(({ id }) => id === restarted.id);
-        await server?.kill();
+    it('reports the imbalance that a rolling restart leaves', async () => {
+      const leader = await ensemble.leader();
+      for (const server of [...ensemble.servers.filter((one) => one !== leader), leader]) {
+        await server.kill();
         await settle();
-        await server?.restart();
-        const counts = await countSessions(ensemble);
-        for (const [at, { mean, deviation }] of after.entries()) {
-          // The forecast also counted the session that read it.
-          expect(Math.abs((counts[at] ?? 0) - mean)).toBeLessThanOrEqual(4 * deviation + 1);
-        }
+        await server.restart();
       }
       expect(await findings()).toMatchObject([{ rule: 'clients-unbalanced', severity: 'info' }]);
     });
@@ -180,9 +159,6 @@ describe.each([3, 5])(
         Number(paths[1]?.['writesPerSecond']) / 50,
       ];
       for (const ratio of ratios) expect(Math.abs(ratio - 1), ratios.join()).toBeLessThan(0.05);
-      expect(await findings()).toMatchObject([
-        { rule: 'noisy-client', evidence: expect.stringContaining(planted) as string },
-      ]);
     });
   },
 );

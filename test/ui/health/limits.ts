@@ -79,9 +79,10 @@ export const limits = (scene: () => Scene) =>
       await expect
         .poll(() => text('[data-tile="limit"]'))
         .toMatch(/^Nearest limit \S+% .*; \d+ unknown/);
-      await unfold(workbench, 'limits', 'gaps');
+      await unfold(workbench, 'limits');
       await expect.poll(() => text('[data-limit="heap"]')).toMatch(/estimated .* measured/);
-      await expect.poll(() => text('li[data-limit="throughput"]')).toMatch(/Load Test…$/);
+      await expect.poll(() => text('tr[data-limit="throughput"]')).toMatch(/unknown – Load Test…/);
+      await expect.poll(() => text('tr[data-limit="disk"]')).toContain('unknown');
       await button('Measure').click();
       // It is an estimate if earlier features left znodes that this connection may not read.
       await expect
@@ -100,7 +101,7 @@ export const limits = (scene: () => Scene) =>
       await answer(CREDENTIALS);
       await expect
         .poll(() => text('[data-section="limits"] > summary'))
-        .toMatch(/Big enough until about \d{4}-/);
+        .toMatch(/Nearest known limit: Disk, \d+%/);
       await expect
         .poll(() => text('[data-tile="limit"]'))
         .toMatch(/^Nearest limit \d+ days Disk, \d+% used$/);

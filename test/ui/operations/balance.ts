@@ -79,23 +79,13 @@ export const balance = (scene: () => Scene) =>
       await expect.poll(() => text('table[aria-label="Session"]')).toContain(`${id} 127.0.0.1 30`);
     });
 
-    longIt('says whether a restart is safe, and where the clients would go', async () => {
+    longIt('compares the clients of each server with an even share', async () => {
       await unfold(workbench, 'balance');
-      const scenario = page().getByRole('combobox', { name: 'Is it safe to restart?' });
-      await scenario.selectOption({ label: 'Restart server 1' });
-      await expect.poll(() => text('.restart h2')).toBe('It is safe to restart server 1 now');
-      await scenario.selectOption({ label: 'Rolling restart, leader last' });
-      await expect.poll(() => text('.restart h2')).toMatch(/will disrupt some clients$/);
-      await unfold(workbench, 'held-znodes');
-      await expect
-        .poll(() => text('.restart'))
-        .toMatch(/cannot be predicted.* \/locks\/report\/.* freshly connected/);
       await expect
         .poll(() => text('table[aria-label="Clients by server"]'))
-        .toMatch(/Server 1 follower [01] 0 \d+ ± \d+ unknown/);
+        .toMatch(/Server 1 follower [01] 2\d /);
       await expect.poll(() => accessibilityProblems(workbench)).toEqual([]);
       await checkLayout(workbench, 'health-balance');
-      await scenario.selectOption({ index: 0 });
     });
 
     it('rebalances from the finding, which then clears', async () => {

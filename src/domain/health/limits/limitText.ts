@@ -79,14 +79,14 @@ export function describeBasis(basis: Basis): string {
 }
 
 export function describeLimit(entry: Limit, digits?: number): LimitText {
-  const { name, used, limit, share, unit } = entry;
+  const { used, limit, share, unit } = entry;
   const format = (amount: Amount | undefined, missing: string): AmountText => {
     if (!amount) return { text: missing, basis: '' };
     const { value, basis } = amount;
     const text = unit === '1' ? formatCount(Math.round(value)) : valueText(value, unit, digits);
     return { text, basis: describeBasis(basis) };
   };
-  const unknown = name === 'throughput' ? l10n.t('not measured') : l10n.t('unknown');
+  const unknown = l10n.t('unknown');
   return {
     used: format(used, limit === 'none' ? '–' : unknown),
     limit: limit === 'none' ? format(undefined, l10n.t('no limit')) : format(limit, unknown),
@@ -98,14 +98,6 @@ export function describeLimit(entry: Limit, digits?: number): LimitText {
 /** Formats a number with its basis: `256 MiB (measured)`. */
 export const joinBasis = ({ text, basis }: AmountText): string =>
   basis === '' ? text : l10n.t('{0} ({1})', text, basis);
-
-/** Says what is known of an unknown limit. A bare number after its title would read as the limit. */
-export const describeUnknownLimit = (title: string, used: AmountText): string =>
-  l10n.t(
-    '{0}: {1}',
-    title,
-    used.basis === '' ? '' : l10n.t('limit unknown. Using {0}.', joinBasis(used)),
-  );
 
 export const formatShare = (share: number): string =>
   share > 0 && share < 0.01 ? '<1%' : wholePercent(share);
@@ -147,23 +139,29 @@ export const isUnknownLimit = ({ share, limit, reached }: Limit): boolean =>
   share === undefined && limit !== 'none' && reached.likely === null;
 
 /**
- * Answers "is it big enough, and until when?" in a headline and a few sentences. Limits that are
- * unknown are always named, because the answer doesn't cover them.
+ * Names the nearest known limit, with a few sentences on the forecast. It never says that the
+ * ensemble is large enough, because the limits that decide that are often unknown.
  * @param limits nearest first
  */
 export function summarizeLimits(limits: readonly Limit[]): { headline: string; detail: string } {
-  const unknown = limits.filter(isUnknownLimit);
-  const [verdict, ...parts] = answerLimits(limits);
-  if (unknown.length === 0) return { headline: verdict, detail: sentences(parts) };
-  const names = unknown.map(({ title }) => title).join(' · ');
-  const detail = sentences(...parts, l10n.t('Not known: {0}.', names));
-  // Only a reassuring verdict needs the caveat.
-  if (parts.length === 0 || (limits[0]?.share ?? 0) >= 1) return { headline: verdict, detail };
-  const headline =
-    unknown.length === 1
-      ? l10n.t('{0}, but 1 limit is not known', verdict)
-      : l10n.t('{0}, but {1} limits are not known', verdict, unknown.length);
-  return { headline, detail };
+  const [nearest] = limits;
+  const fact = nearest && describeNearest(nearest);
+  if (!fact) return { headline: l10n.t('The limits are not known'), detail: '' };
+  if ((nearest.share ?? 0) >= 1) {
+    const isAssumed = basisOf(nearest) === 'assumed';
+    return {
+      headline: isAssumed ? l10n.t('Possibly too small') : l10n.t('Too small'),
+      detail: l10n.t('{0}.', fact),
+    };
+  }
+  const unknown = limits.filter(isUnknownLimit).length;
+  return {
+    headline: unknown > 0 ? l10n.t('{0}; {1} unknown', fact, unknown) : fact,
+    detail:
+      nearest.reached.likely === null
+        ? describeOutlook(limits)
+        : sentences(l10n.t('Forecast: {0}.', describeReached(nearest)), ...describeTrend(nearest)),
+  };
 }
 
 /**
@@ -177,34 +175,27 @@ export function describeNearLimit(
   const [nearest] = limits;
   if (!nearest || !isClose(nearest) || findings.some(({ rule }) => rule === 'limit-approaching'))
     return undefined;
-  const [headline, fact] = answerLimits(limits);
-  return fact && l10n.t('{0}. {1}', headline, fact);
+  return describeNearest(nearest);
 }
 
-/** Like `summarizeLimits`, for a page that lists the unknown limits elsewhere. */
-export function answerLimits(limits: readonly Limit[]): [headline: string, ...sentences: string[]] {
-  const [nearest] = limits;
-  const basis = nearest && basisOf(nearest);
-  if (!nearest || !basis || (nearest.share ?? nearest.reached.likely) === null)
-    return [l10n.t('The limits are not known')];
-  const { title, share, reached } = nearest;
-  const { share: shareText, reached: range } = describeLimit(nearest);
-  const fact = isClose(nearest)
-    ? l10n.t('Nearest limit: {0}, {1} ({2}).', title, shareText, describeBasis(basis))
-    : l10n.t('No known limit is close.');
-  if ((share ?? 0) >= 1)
-    return [basis === 'assumed' ? l10n.t('Possibly too small') : l10n.t('Too small'), fact];
-  if (reached.likely !== null)
-    return [
-      l10n.t('Big enough until about {0}', formatDate(reached.likely)),
-      fact,
-      l10n.t('Forecast: {0}.', range),
-      ...describeTrend(nearest),
-    ];
-  // By default, servers report so little that every known limit is an assumption.
-  const hasEvidence = limits.some((one) => one.share !== undefined && basisOf(one) !== 'assumed');
-  const reassure = (verdict: string): string =>
-    hasEvidence ? verdict : l10n.t('Possibly big enough');
+function describeNearest(limit: Limit): string | undefined {
+  const basis = basisOf(limit);
+  if (!basis || (limit.share ?? limit.reached.likely) === null) return undefined;
+  const { share } = describeLimit(limit);
+  const fact = l10n.t(
+    'Nearest known limit: {0}, {1} ({2})',
+    limit.title,
+    share,
+    describeBasis(basis),
+  );
+  const { likely } = limit.reached;
+  return likely === null || (limit.share ?? 0) >= 1
+    ? fact
+    : l10n.t('{0}, reached around {1}', fact, formatDate(likely));
+}
+
+/** Says why no limit has a date. */
+function describeOutlook(limits: readonly Limit[]): string {
   // Growth that is leveling off has an earliest date, but no likely one.
   const unclear = limits.filter(
     ({ forecast }) =>
@@ -213,26 +204,20 @@ export function answerLimits(limits: readonly Limit[]): [headline: string, ...se
   );
   if (unclear.length > 0) {
     const names = unclear.map((limit) => limit.title).join(' · ');
-    return [
-      reassure(l10n.t('Big enough for now')),
-      fact,
-      l10n.t('Changing, with no clear trend: {0}.', names),
-    ];
+    return l10n.t('Changing, with no clear trend: {0}.', names);
   }
   // The history of other limits says nothing about a close one that has none.
   const urgent = limits.filter((one) => isClose(one) && one.forecast?.kind === 'notEnoughHistory');
   const forecasts = (urgent.length > 0 ? urgent : limits).flatMap(({ forecast }) => forecast ?? []);
   const lacking = forecasts.filter((forecast) => forecast.kind === 'notEnoughHistory');
   if (lacking.length < forecasts.length) {
-    const outlook = forecasts.some(({ kind }) => kind === 'growing')
+    return forecasts.some(({ kind }) => kind === 'growing')
       ? l10n.t(
           'At the current growth, no limit with a history is likely to be reached within 3 years.',
         )
       : l10n.t('Nothing with a history is growing.');
-    return [reassure(l10n.t('Big enough')), fact, outlook];
   }
   const days = Math.max(...lacking.map((forecast) => forecast.days));
   const needed = lacking[0]?.daysNeeded ?? 0;
-  const outlook = l10n.t('Not enough history for a forecast: {0} of {1} days.', days, needed);
-  return [reassure(l10n.t('Big enough for now')), fact, outlook];
+  return l10n.t('Not enough history for a forecast: {0} of {1} days.', days, needed);
 }

@@ -30,7 +30,7 @@ export interface ClientSurvey {
 }
 
 /** Returns the members that accept clients. */
-export function servingMembers({ members }: EnsembleSample): MemberSample[] {
+export function servingMembers({ members }: Pick<EnsembleSample, 'members'>): MemberSample[] {
   return members.filter((member) =>
     ['leader', 'follower', 'observer', 'standalone'].includes(roleOf(member)),
   );

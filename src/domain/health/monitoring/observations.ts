@@ -70,8 +70,6 @@ export interface ServerObservations {
   readonly samples: readonly EnsembleSample[];
   /** The latest details by server address. Servers that have never responded are missing. */
   readonly details: ReadonlyMap<string, ServerDetails>;
-  /** Each server's details before the latest, for rates by client. */
-  readonly previousDetails: ReadonlyMap<string, ServerDetails>;
   /** Our own session, which is not part of the ensemble's load. */
   readonly ownSession?: bigint | undefined;
   /** The latest departures, oldest first. */

@@ -3,7 +3,7 @@ import { type Rule, type Rules, runRules, withTraits } from '../../findings/rule
 import type { ServerObservations } from '../monitoring/observations';
 import { foldCauses } from './claims/causes';
 import { isVouchedByLeader, judgeClaims } from './claims/claims';
-import { clientsUnbalanced, noisyClient } from './server/clientLoad';
+import { clientsUnbalanced } from './server/clientLoad';
 import { adminServerOpen, configDiffers, membersChanged } from './server/configuration';
 import { connectionLimit } from './server/connections';
 import { dataVanished, filesGone } from './server/dataLoss';
@@ -59,7 +59,6 @@ const SERVER_RULES: Rules<JudgedObservations> = {
   ...claimRule('serving', { isOutage: true, isRolloutEffect: true }),
   'errors-rising': errorsRising,
   'session-storm': sessionStorm,
-  'noisy-client': noisyClient,
   overloaded: withTraits(overloaded, { isCause: true, tile: 'latency' }),
   'large-child-list': withTraits(largeListReply, { needsScan: true }),
   'large-value': withTraits(largeValueReply, { needsScan: true }),

@@ -18,20 +18,10 @@ export type Includable = (typeof INCLUDABLE)[number];
 /** `local`: it may be a local session, which another server would reject as expired. */
 export type SessionProtection = Includable | 'local';
 
-/** An ephemeral znode that makes its session protected. */
-export interface HeldZnode {
-  readonly kind: Exclude<Includable, 'unknown'>;
-  /** The server-side path. */
-  readonly path: string;
-  /** Whether it is only the first of its sequential siblings, with no name that suggests a recipe. */
-  readonly isGuess: boolean;
-}
-
 /** What a session risks losing when it is disconnected. */
 export interface SessionState {
   /** Empty if the session may be moved. */
   readonly protections: readonly SessionProtection[];
-  readonly heldZnodes: readonly HeldZnode[];
   /** 0 without ephemeral znodes, 1 with, 2 if it waits for a lock or leadership, 3 if it holds
    * one or is protected for another reason. */
   readonly cost: number;
@@ -56,16 +46,15 @@ export function findSessionStates(
   for (const { member, clients } of survey.servers) {
     const server = sampleOf(member);
     for (const { id } of clients) {
-      const heldZnodes = held.get(id) ?? [];
       const ownsZnodes = (ephemerals?.get(id)?.length ?? 0) > 0;
-      const protections = new Set<SessionProtection>(heldZnodes.map(({ kind }) => kind));
+      const protections = new Set<SessionProtection>(held.get(id));
       if (!ephemerals) protections.add('unknown');
       if (server?.isKeeper === true) protections.add('clickhouse');
       // Creating an ephemeral znode upgrades a local session. Nothing else tells them apart.
       if ((server?.gauges.localSessions ?? 0) > 0 && !ownsZnodes) protections.add('local');
       const cost = protections.size > 0 ? 3 : waiting.has(id) ? 2 : ownsZnodes ? 1 : 0;
       if (waiting.get(id)?.has('locks')) protections.add('locks');
-      sessionStates.set(id, { protections: [...protections], heldZnodes, cost });
+      sessionStates.set(id, { protections: [...protections], cost });
     }
   }
   return sessionStates;
@@ -87,7 +76,6 @@ function findHolders(ephemerals: Ephemerals) {
       const parent = path.slice(0, slash);
       return {
         owner,
-        path,
         name,
         parent,
         sequence: parseSequence(name),
@@ -95,23 +83,20 @@ function findHolders(ephemerals: Ephemerals) {
       };
     }),
   );
-  const held = new Map<bigint, HeldZnode[]>();
-  const waiting = new Map<bigint, Set<HeldZnode['kind']>>();
+  const held = new Map<bigint, Set<Includable>>();
+  const waiting = new Map<bigint, Set<Includable>>();
   // Several locks or elections can share a parent, and then differ in their names.
   const queues = groupBy(znodes, ({ parent, name, named }) =>
     named ? `${parent}/${name.replace(IDENTIFIERS, '')}` : parent,
   );
   for (const siblings of queues.values()) {
     const first = siblings.reduce((min, { sequence }) => Math.min(min, sequence ?? min), Infinity);
-    for (const { owner, path, name, sequence, named } of siblings) {
+    for (const { owner, name, sequence, named } of siblings) {
       const kind = named ?? (sequence === first ? 'locks' : undefined);
       if (kind === undefined) continue;
       const isQueued = sequence !== undefined && sequence > first && !SHARED_LOCK.test(name);
-      const znode = { kind, path, isGuess: named === undefined };
-      if (isQueued && kind !== 'clickhouse')
-        waiting.set(owner, (waiting.get(owner) ?? new Set()).add(kind));
-      else if (held.has(owner)) held.get(owner)?.push(znode);
-      else held.set(owner, [znode]);
+      const owners = isQueued && kind !== 'clickhouse' ? waiting : held;
+      owners.set(owner, (owners.get(owner) ?? new Set()).add(kind));
     }
   }
   return { held, waiting };

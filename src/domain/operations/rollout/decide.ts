@@ -31,9 +31,7 @@ import {
   rolloutIdOf,
   serverWithId,
   modelLatest,
-  readState,
 } from './liveState';
-import { describeDegraded } from './rolloutText';
 
 /** The planner's answer, once Health's claims allow it. Reasons are localized sentences. */
 export type RolloutDecision =
@@ -230,33 +228,6 @@ function findDataRisk(
   return lost.some((one) => rolloutIdOf(one) === step.id)
     ? undefined
     : l10n.t('The data files of {0} are gone. Restart it before any other server.', names);
-}
-
-/**
- * Decides whether a restart could begin now, from samples alone.
- * @param address the server to restart. Omit it for a rolling restart
- */
-export function decideRestart(
-  samples: readonly EnsembleSample[],
-  address?: string,
-  fileless?: readonly string[],
-): RolloutDecision {
-  const model = modelLatest(samples);
-  const membership = readCurrentMembership(model);
-  const named = model.servers.find((server) => server.address === address);
-  const state = readState(samples).map((server) => ({
-    ...server,
-    isStale: address === undefined || (named !== undefined && rolloutIdOf(named) === server.id),
-  }));
-  const goal = {
-    membership,
-    method: 'restarts',
-    skipped: listSkipped(state, model, membership),
-  } as const;
-  const decision = decideStep({ samples, state, goal, startable: [], fileless });
-  // A forecast gets no consent, so it refuses as the unattended gate does.
-  const reasons = decision.kind === 'step' ? describeDegraded(goal, [decision.step]) : [];
-  return reasons.length > 0 ? { kind: 'unsafe', reasons } : decision;
 }
 
 function objectTo(judged: Record<string, JudgedClaim>) {

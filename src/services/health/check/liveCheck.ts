@@ -32,7 +32,6 @@ const checks = new WeakMap<EnsembleSampler, LiveCheck>();
 export class LiveCheck {
   private readonly changed = new Emitter<Report>();
   private readonly details = new Map<string, ServerDetails>();
-  private readonly previousDetails = new Map<string, ServerDetails>();
   private departures: readonly Departure[] = [];
   private rootAcl: ServerObservations['rootAcl'];
   private scans: readonly { from: number; to: number }[] = [];
@@ -68,7 +67,6 @@ export class LiveCheck {
     return {
       samples: readings.map(({ sample }) => sample),
       details: new Map(this.details),
-      previousDetails: new Map(this.previousDetails),
       ownSession,
       departures: this.departures,
       rootAcl: this.rootAcl,
@@ -158,11 +156,7 @@ export class LiveCheck {
     );
     if (read.some(([, { adminServer }]) => adminServer)) this.rootAcl = await this.readRootAcl();
     const before = new Map(this.details);
-    for (const [address, details] of read) {
-      const previous = before.get(address);
-      if (previous) this.previousDetails.set(address, previous);
-      this.details.set(address, details);
-    }
+    for (const [address, details] of read) this.details.set(address, details);
     const departures = findDepartures(before, this.details);
     this.departures = [...this.departures, ...departures].slice(-MAX_DEPARTURES);
     this.update();

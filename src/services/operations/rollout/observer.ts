@@ -5,8 +5,10 @@ import {
   type EnsembleSample,
   memberAt,
   type MemberSample,
+  sampleOf,
 } from '../../../domain/health/monitoring/ensembleSample';
 import { hasLostFiles } from '../../../domain/health/monitoring/lostFiles';
+import type { ServerDetails } from '../../../domain/health/monitoring/observations';
 import { LeaderLog } from '../../../domain/operations/rollout/leaderLog';
 import { rolloutIdOf } from '../../../domain/operations/rollout/liveState';
 import type { ServerLists } from '../../../domain/operations/rollout/members';
@@ -21,7 +23,7 @@ import type { ZkClient } from '../../../zk/api/client';
 import type { ClientOptions } from '../../../zk/api/clientOptions';
 import { formatHost, type HostPort } from '../../../zk/api/connectString';
 import { readConf } from '../../health/monitor/conf';
-import { readDiskBytes } from '../../health/monitor/details';
+import { readDetails, readDiskBytes } from '../../health/monitor/details';
 import { type ReadOptions, readServer } from '../../health/monitor/readServer';
 import type { EnsembleSampler } from '../../health/monitor/sampler';
 import { SelfReports } from '../../health/monitor/selfReports';
@@ -155,6 +157,17 @@ export class RolloutObserver {
       if (selfReport?.kind === 'opened' && selfReport.list) this.learn(selfReport.list);
     }
     await this.sample();
+  }
+
+  /** Reads a server's settings and clients. Undefined if it didn't answer the sample. */
+  async readDetails(member: MemberSample): Promise<ServerDetails | undefined> {
+    const server = this.servers.find(({ address }) => address === member.address);
+    const sample = sampleOf(member);
+    if (!server || !sample) return undefined;
+    return readDetails(server, this.sampler.admin, this.readOptions, {
+      sample,
+      previous: undefined,
+    });
   }
 
   private async checkFiles(member: MemberSample): Promise<void> {

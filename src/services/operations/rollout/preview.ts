@@ -1,5 +1,7 @@
 import * as l10n from '../../../base/l10n';
+import { servingMembers } from '../../../domain/health/monitoring/clientSurvey';
 import { advance, firstPhase } from '../../../domain/operations/rollout/advance';
+import { describeLackOfRoom } from '../../../domain/operations/rollout/clientRoom';
 import type { RolloutPreview } from '../../../domain/operations/rollout/progress';
 import {
   describeDegraded,
@@ -10,8 +12,10 @@ import {
 } from '../../../domain/operations/rollout/rolloutText';
 import { haveMixedLists } from '../../../domain/rollout/election';
 import { mixedListsWarning } from '../../../domain/rollout/stages';
+import type { RolloutStep } from '../../../domain/rollout/state';
 import type { RolloutDriver } from './driver';
 import { RolloutLock } from './lock';
+import type { RolloutObserver } from './observer';
 import type { RolloutOptions } from './options';
 import { PhaseReader } from './phaseReader';
 
@@ -43,6 +47,7 @@ export async function previewRollout(
     remaining.length > 0 && degraded.length === 0 ? describeLeftOut(goal, isResize) : [],
     describeHung(state, goal),
     describeRisks(remaining),
+    isResize ? [] : await checkRoom(reader.observer, remaining),
     dead && remaining.some(({ consent }) => consent === 'outage')
       ? l10n.t('Replacing server {0} takes no outage (in zkw, --replace {0}=HOST).', dead.id)
       : [],
@@ -65,6 +70,23 @@ export async function previewRollout(
     explanation: [lock?.text ?? [], reasons, warnings].flat(),
     verdict: WORST_FIRST.find((one) => one === lock?.verdict || one === judged) ?? judged,
   };
+}
+
+/** Returns the warnings about clients that would find no server during these restarts. */
+async function checkRoom(
+  observer: RolloutObserver,
+  steps: readonly RolloutStep[],
+): Promise<string[]> {
+  // A server that starts first adds room, and its limits are unknown until then.
+  if (steps[0]?.action !== 'restart') return [];
+  const { servers, unknown } = observer.model;
+  const members = new Set([...servingMembers({ members: servers }), ...unknown]);
+  const reads = [...members].map(async (member) => ({
+    member,
+    details: await observer.readDetails(member),
+    willRestart: steps.some(({ id }) => id === member.id),
+  }));
+  return describeLackOfRoom(await Promise.all(reads));
 }
 
 /** Runs the rollout's state machine up to the point where it would act or end. */

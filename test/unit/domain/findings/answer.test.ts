@@ -145,16 +145,14 @@ it('does not say that servers are not serving if none responds', () => {
   expect(reasons).toContain('No server is responding.');
 });
 
-it('names the applications that a healthy verdict covers, and those that it doesn’t', () => {
+it('vouches for no application, and names those that were not checked', () => {
   const znodes = {
     ...reportGaps({ system: 'kafka', rule: 'no-controller', subject: 'Kafka', reason: 'KRaft.' }),
     passed: [{ system: 'hbase', rule: 'no-master' }],
     applications: ['Kafka', 'HBase'],
   };
   expect(describeVerdict(mergeReports(check(observe(() => false)), znodes))).toBe(
-    'ZooKeeper is working. Also checked the znodes of HBase. Not checked: Kafka.',
+    'ZooKeeper is working. Not checked: Kafka.',
   );
-  expect(describeVerdict(znodes)).toBe(
-    'The znodes show no problem. That includes those of HBase. Not checked: Kafka.',
-  );
+  expect(describeVerdict(znodes)).toBe('The znodes show no problem. Not checked: Kafka.');
 });

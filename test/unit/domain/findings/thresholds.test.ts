@@ -7,10 +7,7 @@ import type {
   DiskGrowth,
   ServerObservations,
 } from '../../../../src/domain/health/monitoring/observations';
-import {
-  clientsUnbalanced,
-  noisyClient,
-} from '../../../../src/domain/health/rules/server/clientLoad';
+import { clientsUnbalanced } from '../../../../src/domain/health/rules/server/clientLoad';
 import { electing } from '../health/monitoring/samples';
 import {
   detailsWith,
@@ -112,16 +109,6 @@ function gradeBalance(counts: readonly number[], maxFiles = 10_000) {
   return severityOf([clientsUnbalanced(observeClients(3, clients, clients, values))].flat());
 }
 
-/** Takes each session's requests per second. */
-function gradeRates(...rates: number[]) {
-  const idle = clientsOn(rates.length);
-  const busy = idle.map((session, i) => {
-    const requests = 10 * (rates[i] ?? 0);
-    return { ...session, received: 1 + requests, lastXid: requests };
-  });
-  return severityOf([noisyClient(observeClients(3, idle, busy))].flat());
-}
-
 function gradeLimit(share: number, days?: number) {
   const earliest = days === undefined ? null : days * DAY_MS;
   const values = { open_file_descriptor_count: 500, max_file_descriptor_count: 1_000 };
@@ -204,15 +191,6 @@ it.each<[string, (value: number) => string, number, number, string]>([
     999,
     1_000,
     'warning info',
-  ],
-  ['a client’s rate', (rate) => gradeRates(rate, 0, 0, 0, 0), 99, 100, 'none info'],
-  ['a client’s share', (rate) => gradeRates(rate, 50, 50, 50, 50), 199, 200, 'none info'],
-  [
-    'the sessions of other clients',
-    (count) => gradeRates(500, ...Array<number>(count).fill(0)),
-    3,
-    4,
-    'none info',
   ],
   ['the share of a limit', (share) => gradeLimit(share), 0.89, 0.9, 'none warning'],
   ['the days until a limit is urgent', (days) => gradeLimit(0.5, days), 30, 31, 'warning info'],

@@ -151,7 +151,7 @@ const listRules = ({ findings, notChecked, passed }: Report): string[] =>
 /** The server rules that see neither names nor values. */
 const METRIC_RULES = `admin-server-open certificate-expiring clients-unbalanced config-differs
   connection-limit data-differs data-vanished digest-mismatch ensemble-split errors-rising
-  file-descriptors files-gone leader-elected logs-not-purged members-changed noisy-client
+  file-descriptors files-gone leader-elected logs-not-purged members-changed
   not-committing not-serving overloaded quorum-at-risk quorum-lost recently-started server-paused
   session-storm sessions-expired slow-disk versions-differ zxid-rollover`.split(/\s+/);
 

@@ -74,7 +74,7 @@ export class SimulatedEnsemble implements HealthSource {
 
   get observations(): ServerObservations {
     const samples = this.readings.slice(-3).map(({ sample }) => sample);
-    return { samples, details: new Map(), previousDetails: new Map() };
+    return { samples, details: new Map() };
   }
 
   get report(): Report {

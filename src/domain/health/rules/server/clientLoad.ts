@@ -2,13 +2,10 @@ import * as l10n from '../../../../base/l10n';
 import { sum, sumOf } from '../../../common/arithmetic';
 import { groupBy } from '../../../common/groupBy';
 import { sentences } from '../../../common/joinText';
-import { formatCount, short, wholePercent } from '../../../common/numbers';
+import { formatCount, wholePercent } from '../../../common/numbers';
 import type { RuleResult } from '../../../findings/rule';
-import { NOISY, OVERLOAD, SUSTAINED_SAMPLES, UNBALANCED } from '../../../findings/thresholds';
-import { displayName } from '../../../znodes/displayName';
-import { formatSessionId } from '../../../znodes/format';
-import { computeClientRates, rankClients } from '../../monitoring/clientRates';
-import { clientHost, servingMembers, toSurvey } from '../../monitoring/clientSurvey';
+import { OVERLOAD, SUSTAINED_SAMPLES, UNBALANCED } from '../../../findings/thresholds';
+import { clientHost, servingMembers } from '../../monitoring/clientSurvey';
 import { memberAt, type MemberSample, roleOf, sampleOf } from '../../monitoring/ensembleSample';
 import { type ServerObservations, knownValue } from '../../monitoring/observations';
 import { memberAddresses, nameServers } from '../../monitoring/serverNames';
@@ -107,63 +104,4 @@ function isFallingBehind(address: string, { samples }: ServerObservations): bool
     .slice(-SUSTAINED_SAMPLES)
     .map((sample) => sampleOf(memberAt(sample, address))?.gauges.outstanding ?? 0);
   return queued.length === SUSTAINED_SAMPLES && Math.min(...queued) >= OVERLOAD.outstanding;
-}
-
-/** Reports one session, or else one address, that sends most of the ensemble's requests. */
-export function noisyClient(observations: ServerObservations): RuleResult {
-  const { samples, details, previousDetails, ownSession } = observations;
-  const sample = samples.at(-1);
-  const subject = l10n.t('Requests by client');
-  const gaps = findGaps(observations, subject);
-  if (gaps.length > 0) return gaps;
-  const survey = sample && toSurvey(sample, details, ownSession);
-  const refusal = survey?.unlisted.find((server) => server.refusal)?.refusal;
-  if (refusal) {
-    const reason = l10n.t('{0} failed ({1}).', refusal.source, refusal.reason);
-    return { subject, reason, setting: refusal.remedy };
-  }
-  const previous = sample && toSurvey(sample, previousDetails, ownSession);
-  if (!survey || !previous?.servers.length || previous.unlisted.length > 0) {
-    return { subject, reason: l10n.t('The clients have not been listed twice yet.') };
-  }
-  const rates = computeClientRates(previous, survey);
-  const total = sum(rates.values());
-  const hosts = rankClients(survey, rates);
-  const isNoisy = ({ requestsPerSecond }: { readonly requestsPerSecond: number }): boolean =>
-    requestsPerSecond >= Math.max(NOISY.requestsPerSecond, NOISY.share * total);
-  const [host] = hosts;
-  const [busiest] = host?.sessions ?? [];
-  if (!host || !busiest || rates.size < NOISY.sessions) return [];
-  // An address with many of the sessions, such as a NAT gateway, is expected to be busy.
-  const isNoisyHost = isNoisy(host) && host.sessions.length <= rates.size / NOISY.sessions;
-  if (!isNoisy(busiest) && !isNoisyHost) return [];
-  const { session } = busiest;
-  const { requestsPerSecond } = isNoisy(busiest) ? busiest : host;
-  const server = memberAt(sample, session.server);
-  const isHarmful = isFallingBehind(session.server, observations);
-  const name = nameServers(server ? [server] : []);
-  const evidence = l10n.t(
-    'That is {0} requests/s. Its busiest session is {1}, on {2}.',
-    short(requestsPerSecond),
-    formatSessionId(session.id),
-    name,
-  );
-  const harm = isHarmful
-    ? l10n.t('Requests are queuing on {0}.', name)
-    : l10n.t('No harm has been observed.');
-  const text = l10n.t(
-    'Check that client for a polling or retry loop. Moving it would only move the load.',
-  );
-  return {
-    severity: isHarmful ? 'warning' : 'info',
-    title: l10n.t(
-      '{0} sends {1} of all requests',
-      displayName(host.host),
-      wholePercent(requestsPerSecond / total),
-    ),
-    shortTitle: l10n.t('One busy client'),
-    evidence: sentences(evidence, harm),
-    remedy: [text],
-    chart: 'reads',
-  };
 }

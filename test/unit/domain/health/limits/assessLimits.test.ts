@@ -7,6 +7,7 @@ import { checkLimits } from '../../../../../src/domain/health/limits/limitRule';
 import {
   describeLimit,
   describeNearLimit,
+  isUnknownLimit,
   limitsJson,
   summarizeLimits,
 } from '../../../../../src/domain/health/limits/limitText';
@@ -70,21 +71,21 @@ describe('the limits of a live ensemble', () => {
     });
     expect(json('syncTime')).toMatchObject({ limit: 20, basis: 'assumed' });
     expect(json('childList')).toMatchObject({ used: null });
-    expect(text('throughput')?.limit.text).toBe('not measured');
+    expect(text('throughput')?.limit.text).toBe('unknown');
     expect(`${headline}. ${detail}`).toBe(
-      'Big enough for now, but 3 limits are not known. No known limit is close. Not enough history for a forecast: 0 of 14 days. Not known: Disk · Largest child list · Throughput with one server down.',
+      'Nearest known limit: File descriptors, 19% (estimated); 3 unknown. Not enough history for a forecast: 0 of 14 days.',
     );
     expect(report.passed).toHaveLength(1);
   });
 
-  test('does not call an ensemble big enough on assumptions alone', () => {
+  test('says that the nearest limit rests on assumptions', () => {
     const refusal = { source: 'conf', reason: 'not in the whitelist', remedy: undefined };
     const refused = { kind: 'refused', refusal } as const;
     const details = () => ({ at: 0, conf: refused, clients: refused });
     const { limits, headline } = assess({ observations: observeThree(3, undefined, details) });
     const known = limitsJson(limits).filter(({ used, limit }) => used !== null && limit !== null);
     expect(new Set(known.map(({ basis }) => basis))).toEqual(new Set(['assumed']));
-    expect(headline).toMatch(/^Possibly big enough, but \d limits are not known$/);
+    expect(headline).toMatch(/\(assumed\); \d unknown$/);
   });
 
   test('mentions a limit once it is close, until a finding does', () => {
@@ -96,22 +97,17 @@ describe('the limits of a live ensemble', () => {
     };
     expect([1_000, 300, 200].map(lineAt)).toEqual([
       undefined,
-      'Big enough for now. Nearest limit: File descriptors, 63% (estimated).',
+      'Nearest known limit: File descriptors, 63% (estimated)',
       undefined,
     ]);
-  });
-
-  test('names the nearest limit once the load can no longer double', () => {
-    const { detail } = assess({ observations: observe({ open_file_descriptor_count: 440 }) });
-    expect(detail).toMatch(/^Nearest limit: File descriptors, 50% \(estimated\)\./);
   });
 
   test('lists the memory of ClickHouse Keeper as unknown, with its data size', () => {
     const values = { approximate_data_size: 2 * GIB };
     const observations = observeThree(3, () => ({ values, sample: { isKeeper: true } }));
-    const { text, detail } = assess({ observations });
+    const { text, limits } = assess({ observations });
     expect(text('heap')).toMatchObject({ used: { text: '2 GiB' }, limit: { text: 'unknown' } });
-    expect(detail).toContain('Not known: Memory · ');
+    expect(limits.filter(isUnknownLimit).map(({ title }) => title)).toContain('Memory');
   });
 
   test('counts the connections of an address over all servers', () => {
@@ -155,7 +151,7 @@ describe('the limits of a live ensemble', () => {
     expect(finding?.title).toMatch(/^Connections from 10\.0\.0\.7 could reach/);
     expect(finding?.remedy[0]?.text).toContain('on 10.0.0.7 for leaked connections');
     expect(finding?.evidence).toMatch(/^Using 42 of 60\./);
-    expect(headline).toContain(`until about ${finding?.title.split(' around ')[1]}`);
+    expect(headline).toContain(`reached around ${finding?.title.split(' around ')[1]}`);
   });
 
   test('warns about a full heap, but only informs if its size is assumed', () => {
@@ -232,10 +228,10 @@ describe('the forecast of the limits', () => {
   });
 
   test.each(['prometheus', 'daily'] as const)('dates a growing limit: %s', (source) => {
-    const { limits, headline, report } = assess({ history: historyOf(source, 28, growing(60)) });
+    const { limits, detail, report } = assess({ history: historyOf(source, 28, growing(60)) });
     expect(limits[0]?.name).toBe('fileDescriptors');
     expect((limits[0]?.reached.likely ?? 0) / DAY_MS).toBeCloseTo(60, -1);
-    expect(headline).toMatch(/^Big enough until about 1970-0[23]-\d\d, but 3 limits/);
+    expect(detail).toMatch(/^Forecast: 1970-0[23]-\d\d to /);
     expect(report.findings).toMatchObject([{ severity: 'info' }]);
   });
 
@@ -258,7 +254,7 @@ describe('the forecast of the limits', () => {
     const usageAt = (age: number) => ({ otherFiles: 100, connections: age < 1 ? 400 : 90 });
     const { text, headline, detail } = assess({ history: historyOf('daily', 30, usageAt) });
     expect(text('fileDescriptors')?.reached).toBe('no clear trend');
-    expect(headline).toMatch(/^Big enough for now/);
+    expect(headline).toMatch(/^Nearest known limit: File descriptors/);
     expect(detail).toContain('Changing, with no clear trend: File descriptors.');
   });
 
@@ -302,7 +298,7 @@ describe('the forecast of the limits', () => {
     const flat = (days: number) =>
       assess({ history: historyOf('daily', days, () => ({ otherFiles: 100, connections: 90 })) });
     expect(flat(14).text('fileDescriptors')?.reached).toBe('not growing');
-    expect(flat(14).headline).toBe('Big enough, but 3 limits are not known');
+    expect(flat(14).detail).toBe('Nothing with a history is growing.');
     expect(flat(13).text('fileDescriptors')?.reached).toBe('not enough history');
     expect(flat(13).detail).toContain('13 of 14 days');
   });
@@ -313,8 +309,8 @@ describe('the forecast of the limits', () => {
       history: historyOf('daily', 30, () => ({ znodes: 1_000, dataBytes: MIB, watches: 0 })),
     });
     expect(text('heap')?.reached).toBe('not growing');
-    expect(headline).toMatch(/^Big enough for now/);
-    expect(detail).toMatch(/^Nearest limit: File descriptors, .* 0 of 14 days/);
+    expect(headline).toMatch(/^Nearest known limit: File descriptors/);
+    expect(detail).toMatch(/ 0 of 14 days/);
   });
 
   test('finds the peak of the last month, which only Prometheus measures', () => {

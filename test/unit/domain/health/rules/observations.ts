@@ -65,7 +65,7 @@ export function observeThree(
     return { at, members, configured: { voters: 3, observers: 0 } };
   });
   const details = new Map(ids.map((id) => [`s${id}`, detailsOf(id)]));
-  return { samples, details, previousDetails: new Map() };
+  return { samples, details };
 }
 
 export const findingsOf = (rule: string, observations: ServerObservations): Finding[] =>

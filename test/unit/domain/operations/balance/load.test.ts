@@ -1,10 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { computeClientRates } from '../../../../../src/domain/health/monitoring/clientRates';
 import type { ClientSession } from '../../../../../src/domain/health/monitoring/observations';
-import {
-  clientsUnbalanced,
-  noisyClient,
-} from '../../../../../src/domain/health/rules/server/clientLoad';
+import { clientsUnbalanced } from '../../../../../src/domain/health/rules/server/clientLoad';
 import {
   rankPaths,
   readPathCounters,
@@ -79,38 +76,5 @@ describe('clients-unbalanced', () => {
     expect(check([0, 50, 250], { max_file_descriptor_count: 400 })).toMatchObject({
       severity: 'warning',
     });
-  });
-});
-
-describe('noisy-client', () => {
-  const idle = clientsOn(30, 30, 30);
-  const busy = (requests: number) => ({ received: 1 + requests, lastXid: requests });
-  const noisy = idle.with(40, client(40, 2, busy(4000)));
-
-  it('names the client, and does not blame its server', () => {
-    const observations = observeClients(3, idle, noisy);
-    expect(clientsUnbalanced(observations)).toEqual([]);
-    expect(noisyClient(observations)).toMatchObject({
-      severity: 'info',
-      title: '10.0.0.7 sends 100% of all requests',
-      evidence: expect.stringContaining(
-        '400 requests/s. Its busiest session is 0x28, on server 2',
-      ) as string,
-    });
-  });
-
-  it('warns if requests queue on its server', () => {
-    const observations = observeClients(3, idle, noisy, { outstanding_requests: 500 });
-    expect(noisyClient(observations)).toMatchObject({ severity: 'warning' });
-  });
-
-  it('accepts equally busy clients behind one address', () => {
-    const all = idle.map((session) => ({ ...session, ...busy(4000) }));
-    expect(noisyClient(observeClients(3, idle, all))).toEqual([]);
-  });
-
-  it('is not checked until the clients were listed twice', () => {
-    const observations = { ...observeClients(3, idle, noisy), previousDetails: new Map() };
-    expect(noisyClient(observations)).toMatchObject({ subject: 'Requests by client' });
   });
 });

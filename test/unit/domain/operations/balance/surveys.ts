@@ -76,7 +76,6 @@ export function observeClients(
   ];
   return {
     samples: [first, last, last],
-    previousDetails: detailsFor(first, before),
     details: detailsFor(last, after),
   };
 }

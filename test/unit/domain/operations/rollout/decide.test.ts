@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import type { MemberSample } from '../../../../../src/domain/health/monitoring/ensembleSample';
 import {
   type DecisionInput,
-  decideRestart,
   decideStep,
   isRecovery,
 } from '../../../../../src/domain/operations/rollout/decide';
 import { readMembership, readStatus } from '../../../../../src/domain/operations/rollout/liveState';
 import { electing, ensembleAt, listOf } from '../../health/monitoring/samples';
 import { parseState, toMembership } from '../../rollout/ensembleSupport';
+import { decideRestart } from './decideRestart';
 import { modelOf, server, silent, THREE, watch, withSession, ZXID } from './servers';
 
 const FOUR = listOf(1, 2, 3, 4);

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { MemberSample } from '../../../../../src/domain/health/monitoring/ensembleSample';
 import { judgeClaims } from '../../../../../src/domain/health/rules/claims/claims';
-import { decideRestart } from '../../../../../src/domain/operations/rollout/decide';
 import { notAsked } from '../../health/monitoring/samples';
 import { check } from '../../health/rules/claims/ensembles';
+import { decideRestart } from './decideRestart';
 import { server, silent, THREE, watch } from './servers';
 
 const OLD = { ...silent(9, 'refused'), address: 'old:2181', id: undefined, isVoter: undefined };

@@ -2,7 +2,6 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { describe, type TestContext, it } from 'vitest';
 import { createSampler } from '../../../../../src/cli/shared/ensemble';
-import { decideRestart } from '../../../../../src/domain/operations/rollout/decide';
 import { describeStep } from '../../../../../src/domain/rollout/steps';
 import type { RolloutDriver } from '../../../../../src/services/operations/rollout/driver';
 import type { RolloutOptions } from '../../../../../src/services/operations/rollout/options';
@@ -11,6 +10,7 @@ import { runRollout } from '../../../../../src/services/operations/rollout/rollo
 import { createNodeClient } from '../../../../../src/zk/engine/nodeClient';
 import { startTestSandbox } from '../../../../integration/sandbox/sandboxSupport';
 import { longIt } from '../../../../tools/longIt';
+import { decideRestart } from '../../../domain/operations/rollout/decideRestart';
 
 type Act = (id: number) => Promise<unknown>;
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { modelEnsemble } from '../../../../../../src/domain/health/monitoring/ensembleModel';
 import type { MemberSample } from '../../../../../../src/domain/health/monitoring/ensembleSample';
-import { decideRestart } from '../../../../../../src/domain/operations/rollout/decide';
+import { decideRestart } from '../../../operations/rollout/decideRestart';
 import { answered, electing, listOf } from '../../monitoring/samples';
 import {
   type Change,

@@ -68,8 +68,7 @@ export function observe(script: Script, setup: Setup = {}): EnsembleSample[] {
   });
 }
 
-export const check = (samples: EnsembleSample[]) =>
-  checkServers({ samples, details: new Map(), previousDetails: new Map() });
+export const check = (samples: EnsembleSample[]) => checkServers({ samples, details: new Map() });
 
 /** Returns one letter per claim: confirmed, violated or unknown. Then come the alarms. */
 export function judge(samples: EnsembleSample[]): string[] {
