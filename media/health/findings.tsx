@@ -20,9 +20,10 @@ const [FIRST_PATHS, MORE_PATHS] = [2, 50];
 
 type Group = readonly [Finding, ...Finding[]];
 
-const idOf = ({ system, rule }: Finding): string => `${system}/${rule}`;
+const idOf = ({ system, rule, isOver }: Finding): string =>
+  `${system}/${rule}${isOver ? '/over' : ''}`;
 
-/** One row per rule, most severe first. */
+/** One row per rule, in the report's order. What is over never shares a row with the present. */
 export function Findings() {
   const groups = [...groupBy(useHealth().status.findings, idOf).values()];
   if (groups.length === 0) return null;

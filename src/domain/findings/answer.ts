@@ -18,9 +18,15 @@ function findObstacle({
   return open ?? (gap && { evidence: gap.reason });
 }
 
+/** Returns the problem that leads a report. One that is over leads only if the present is known. */
+export function findLeadingProblem(report: Report): Finding | undefined {
+  const [worst] = problemsOfReport(report);
+  return worst?.isOver && findObstacle(report) ? undefined : worst;
+}
+
 /** Returns the finding that leads a report. Without a problem, only a log's own conclusion can. */
 function findLeading(report: Report): Finding | undefined {
-  const [worst] = problemsOfReport(report);
+  const worst = findLeadingProblem(report);
   return (
     worst ?? (report.claims ? undefined : report.findings.find(({ system }) => system === 'log'))
   );
@@ -69,20 +75,21 @@ export function describeProblemCounts(report: Report): string | undefined {
 export function shouldReadLogs(report: Report, hasReadLogs = false): boolean {
   if (hasReadLogs || !report.claims) return false;
   const [worst] = problemsOfReport(report);
-  if (!worst) return findObstacle(report)?.asksForLog === true;
+  if (!worst || worst.isOver) return findObstacle(report)?.asksForLog === true;
   // A measured cause puts its own remedy first.
   const steps = worst.causeRules ? worst.remedy.slice(0, 1) : worst.remedy;
   return steps.some(({ asksForLog }) => asksForLog);
 }
 
 /**
- * Chooses the one step that follows the verdict. A healthy report has none.
+ * Chooses the one step that follows the verdict. There is none if nothing is wrong now.
  * @param readLogs how the caller's user can have the logs read. Omit it once they have been read.
  */
 export function chooseNextStep(report: Report, readLogs?: RemedyStep): RemedyStep | undefined {
   if (shouldReadLogs(report, !readLogs)) return readLogs;
   const worst = findLeading(report);
-  if (worst) return worst.remedy.find(({ asksForLog }) => !asksForLog) ?? worst.remedy[0];
+  if (worst && !worst.isOver)
+    return worst.remedy.find(({ asksForLog }) => !asksForLog) ?? worst.remedy[0];
   const text = findObstacle(report)?.nextStep;
   return text === undefined ? undefined : { text };
 }

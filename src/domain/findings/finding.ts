@@ -56,6 +56,11 @@ export interface RuleTraits {
   /** It can make a server slow or absent, and then appears inside the finding about that. */
   readonly isCause?: boolean;
   /**
+   * The service suffers, so the finding is remembered after it ends (see `episodes.ts`).
+   * `ifQuorumStaysLost` is for what an election or our own link can also cause.
+   */
+  readonly harm?: 'certain' | 'ifQuorumStaysLost' | undefined;
+  /**
    * A rollout sets it off by itself, so only its errors are shown while one runs. The rollout stops
    * at any such fault that it didn't cause, and then the findings return.
    */
@@ -103,6 +108,8 @@ export interface Finding extends RuleTraits {
   readonly chart?: FindingChart | undefined;
   /** For an event, when it happened, in milliseconds since the Unix epoch. */
   readonly at?: number | undefined;
+  /** It has ended, so it follows the current problems, and is neither a cause nor the next step. */
+  readonly isOver?: boolean | undefined;
   /** A measured value for an input of the plan. `from` goes into the plan file, so it is English. */
   readonly planFix?:
     | { readonly field: string; readonly value: number; readonly from: string }
@@ -154,7 +161,7 @@ export interface Report {
   readonly claims?: readonly HealthClaim[] | undefined;
   /** The names of the applications that were diagnosed. In lowercase, each is a `system`. */
   readonly applications?: readonly string[] | undefined;
-  /** Most severe first. */
+  /** In the order of `sortFindings`. */
   readonly findings: readonly Finding[];
   readonly notChecked: readonly NotChecked[];
   /** The rules that ran in full and found nothing. */

@@ -1,11 +1,14 @@
-import type { Finding, Report, Severity, NotChecked } from './finding';
+import type { Finding, Report, NotChecked } from './finding';
 
-const SEVERITIES: readonly Severity[] = ['error', 'warning', 'info'];
-
-/** Sorts findings by severity, with advice before other information. Ties keep their order. */
+/**
+ * Sorts findings: current problems, problems that are over, advice, and other information. Errors
+ * come before warnings, and ties keep their order.
+ */
 export function sortFindings(findings: readonly Finding[]): Finding[] {
-  const rank = ({ severity, isAdvice }: Finding): number =>
-    2 * SEVERITIES.indexOf(severity) - (severity === 'info' && isAdvice ? 1 : 0);
+  const rank = ({ severity, isAdvice, isOver }: Finding): number => {
+    if (severity === 'info') return isAdvice ? 4 : 5;
+    return (isOver ? 2 : 0) + (severity === 'error' ? 0 : 1);
+  };
   return findings.toSorted((a, b) => rank(a) - rank(b));
 }
 

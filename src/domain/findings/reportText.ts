@@ -4,7 +4,13 @@ import { groupBy } from '../common/groupBy';
 import { sentences } from '../common/joinText';
 import { displayName } from '../znodes/displayName';
 import type { ZPath } from '../znodes/path';
-import { chooseNextStep, describeProblemCounts, describeVerdict, problemsOfReport } from './answer';
+import {
+  chooseNextStep,
+  describeProblemCounts,
+  describeVerdict,
+  findLeadingProblem,
+  problemsOfReport,
+} from './answer';
 import type { HealthClaim, Finding, NotChecked, RemedyStep, Report } from './finding';
 
 /** Rules that could not be checked for the same reason, or for lack of the same setting. */
@@ -66,10 +72,15 @@ export function groupGaps(notChecked: readonly NotChecked[]): GapGroup[] {
 
 /** Returns the blocks that open a report: the answer and its next step, then the other problems. */
 function formatAnswer(name: string, report: Report, readLogs?: RemedyStep): string[][] {
-  const [worst, ...others] = problemsOfReport(report);
+  const worst = findLeadingProblem(report);
+  const others = problemsOfReport(report).filter((one) => one !== worst);
   const step = chooseNextStep(report, readLogs);
   const next = step ? formatStep({ ...step, text: l10n.t('Next: {0}', step.text) }) : [];
-  if (!worst) return [[oneLine(l10n.t('{0}: {1}', name, describeVerdict(report))), ...next]];
+  if (!worst)
+    return [
+      [oneLine(l10n.t('{0}: {1}', name, describeVerdict(report))), ...next],
+      ...others.map(formatFinding),
+    ];
   const remedy = worst.remedy.filter(
     (one) => one !== step && !(step === readLogs && one.asksForLog),
   );
@@ -115,7 +126,7 @@ export function formatSummary(
   const problems = problemsOfReport(report);
   // An error or a missing server is reason enough for the claims that it leaves open.
   const isExplained = problems.some(
-    ({ severity, claim }) => severity === 'error' || claim === 'all-present',
+    ({ severity, claim, isOver }) => (severity === 'error' && !isOver) || claim === 'all-present',
   );
   const open = claims.filter(({ status }) => status === 'unknown' && !isExplained);
   const obstacles = section(l10n.t('Not checked'), [

@@ -14,7 +14,7 @@ export const SEQUENCE_ERROR = 0.9;
 /** This many sequential children, the oldest this old, suggest that nothing removes them. */
 export const STALE_SEQUENTIAL = { children: 1_000, ageMs: 7 * 86_400_000 } as const;
 
-/** How long an event, such as a pause, stays a finding. */
+/** How long an event or an episode, such as a pause or an overload, stays a finding. */
 export const EVENT_MS = 15 * 60_000;
 
 /** A condition must hold in this many samples in a row, so that a spike doesn't cause a finding. */
@@ -43,6 +43,9 @@ export const MASS_EXPIRY = { sessions: 5, share: 0.2, withinMs: 30_000 } as cons
 
 /** One server goes down this many times within `EVENT_MS`. Going from 3 to 5 voters takes two restarts. */
 export const REPEATED_STOPS = 3;
+
+/** This many elections within `EVENT_MS` that no restart explains. One alone may be planned. */
+export const REPEATED_ELECTIONS = 2;
 
 /** This many starts of one server within `EVENT_MS`. A log can't tell SIGTERM from SIGKILL. */
 export const CRASH_LOOP_STARTS = 4;

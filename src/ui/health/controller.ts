@@ -5,7 +5,7 @@ import {
   chooseNextStep,
   describeProblemCounts,
   describeVerdict,
-  problemsOfReport,
+  findLeadingProblem,
 } from '../../domain/findings/answer';
 import type { Finding, Report } from '../../domain/findings/finding';
 import { distinctFindings, mergeReports, verdictOf } from '../../domain/findings/report';
@@ -253,7 +253,7 @@ export class HealthController implements Disposable {
     );
     const tone = isWaiting ? 'unknown' : verdictOf(judged);
     // A connection is often named after its first host, which would read as the one at fault.
-    const isAboutServers = isOpen && !isWaiting && !!problemsOfReport(judged)[0]?.servers?.length;
+    const isAboutServers = isOpen && !isWaiting && !!findLeadingProblem(judged)?.servers?.length;
     return {
       tone,
       title: isAboutServers ? verdict : l10n.t('{0}: {1}', displayName(name), verdict),

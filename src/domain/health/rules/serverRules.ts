@@ -3,6 +3,7 @@ import { type Rule, type Rules, runRules, withTraits } from '../../findings/rule
 import type { ServerObservations } from '../monitoring/observations';
 import { foldCauses } from './claims/causes';
 import { isVouchedByLeader, judgeClaims } from './claims/claims';
+import { advanceEpisodes, describeEpisodes, type Episode, type Memory } from './episodes';
 import { clientsUnbalanced } from './server/clientLoad';
 import { adminServerOpen, configDiffers, membersChanged } from './server/configuration';
 import { connectionLimit } from './server/connections';
@@ -39,7 +40,11 @@ const claimRule = (
 /** Causes come before their symptoms. */
 const SERVER_RULES: Rules<JudgedObservations> = {
   ...claimRule('one-ensemble', { isRolloutEffect: true, tile: 'quorum' }),
-  'quorum-lost': withTraits(quorumLost, { isOutage: true, claim: 'commits' }),
+  'quorum-lost': withTraits(quorumLost, {
+    isOutage: true,
+    claim: 'commits',
+    harm: 'ifQuorumStaysLost',
+  }),
   'files-gone': filesGone,
   'data-vanished': dataVanished,
   'digest-mismatch': digestMismatch,
@@ -59,7 +64,7 @@ const SERVER_RULES: Rules<JudgedObservations> = {
   ...claimRule('serving', { isOutage: true, isRolloutEffect: true }),
   'errors-rising': errorsRising,
   'session-storm': sessionStorm,
-  overloaded: withTraits(overloaded, { isCause: true, tile: 'latency' }),
+  overloaded: withTraits(overloaded, { isCause: true, harm: 'certain', tile: 'latency' }),
   'large-child-list': withTraits(largeListReply, { needsScan: true }),
   'large-value': withTraits(largeValueReply, { needsScan: true }),
   'certificate-expiring': certificateExpiring,
@@ -86,8 +91,14 @@ const ABSENCE_CAUSES: Rules<ServerObservations> = {
   'sync-failing': withTraits(findFailedSyncs, { isCause: true }),
 };
 
-/** Runs the rules that need only what the servers report. Cheap enough to run on every sample. */
-export function checkServers(observations: ServerObservations): Report {
+/**
+ * Runs the rules that need only what the servers report. Cheap enough to run on every sample.
+ * @param memory has the `episodes` that the previous call returned
+ */
+export function checkServers(
+  observations: ServerObservations,
+  memory: Memory = { episodes: [] },
+): Report & { readonly episodes: readonly Episode[] } {
   const judged = judgeClaims(observations);
   const report = runRules('zookeeper', SERVER_RULES, { ...observations, claims: judged });
   const claims = Object.values(judged).map(({ claim }) => claim);
@@ -95,13 +106,14 @@ export function checkServers(observations: ServerObservations): Report {
   const open = claims.flatMap(({ id, status }): string[] =>
     status === 'confirmed' ? [] : [CLAIM_RULES[id]],
   );
-  const passed = report.passed.filter(({ rule }) => !open.includes(rule));
-  const causes = runRules('zookeeper', ABSENCE_CAUSES, observations).findings;
-  const findings = foldCauses(
-    [...report.findings, ...causes],
-    observations.samples.at(-1)?.at ?? 0,
+  const episodes = advanceEpisodes(memory, report.findings, observations);
+  const earlier = describeEpisodes(episodes, observations.samples.at(-1)?.at ?? 0);
+  const passed = report.passed.filter(
+    ({ rule }) => !open.includes(rule) && earlier.every((one) => one.rule !== rule),
   );
+  const causes = runRules('zookeeper', ABSENCE_CAUSES, observations).findings;
+  const findings = foldCauses([...report.findings, ...causes, ...earlier]);
   const isEssential = !isVouchedByLeader(observations, claims);
   const notChecked = report.notChecked.map((gap) => (gap.isClaim ? { ...gap, isEssential } : gap));
-  return { findings, notChecked, claims, passed };
+  return { findings, notChecked, claims, passed, episodes };
 }

@@ -10,6 +10,7 @@ import type {
   ServerDetails,
   ServerObservations,
 } from '../../../domain/health/monitoring/observations';
+import type { Episode } from '../../../domain/health/rules/episodes';
 import { checkServers } from '../../../domain/health/rules/serverRules';
 import { gatewayOf } from '../../../domain/znodes/connection/addressMap';
 import { ROOT } from '../../../domain/znodes/path';
@@ -28,7 +29,7 @@ const MAX_SCANS = 20;
 
 const checks = new WeakMap<EnsembleSampler, LiveCheck>();
 
-/** The server rules' current findings for one connection, shared by everything that shows them. */
+/** The server rules' findings for one connection, shared by everything that shows them. */
 export class LiveCheck {
   private readonly changed = new Emitter<Report>();
   private readonly details = new Map<string, ServerDetails>();
@@ -37,6 +38,8 @@ export class LiveCheck {
   private scans: readonly { from: number; to: number }[] = [];
   private scannedReplyBytes = 0;
   private baseline: Baseline | undefined;
+  private episodes: readonly Episode[] = [];
+  private readonly runs = new Set<{ readonly from: number }>();
   private hasRecalled = false;
   private cached: Report | undefined;
   private inFlight: Promise<void> | undefined;
@@ -82,7 +85,21 @@ export class LiveCheck {
 
   /** The findings as of the latest sample. Before the first sample, nothing is checked. */
   get report(): Report {
-    return (this.cached ??= checkServers(this.observations));
+    if (this.cached) return this.cached;
+    const keepSince = Math.min(...[...this.runs].map(({ from }) => from));
+    const { episodes, ...report } = checkServers(this.observations, {
+      episodes: this.episodes,
+      keepSince,
+    });
+    this.episodes = episodes;
+    return (this.cached = report);
+  }
+
+  /** Forgets no episode from now until the returned object is disposed, however long that takes. */
+  keepEpisodes(): Disposable {
+    const run = { from: this.sampler.readOptions.now() };
+    this.runs.add(run);
+    return toDisposable(() => this.runs.delete(run));
   }
 
   /** Compares the next sample with what an earlier check saved. Only the first call counts. */

@@ -57,7 +57,12 @@ const SETTLE_INTERVAL_MS = 500;
  * It only reads. Whatever can't be read is reported in `notChecked`, so it rejects only if the
  * signal is aborted or the sampler is disposed.
  */
-export async function runCheck(options: CheckOptions): Promise<CheckResult> {
+export function runCheck(options: CheckOptions): Promise<CheckResult> {
+  const keeping = options.sampler && LiveCheck.of(options.sampler).keepEpisodes();
+  return watchAndScan(options).finally(() => keeping?.dispose());
+}
+
+async function watchAndScan(options: CheckOptions): Promise<CheckResult> {
   const { sampler, signal, onProgress } = options;
   const live = sampler && (await watchServers(sampler, options));
   const suspicions = live?.report.findings.filter(({ needsScan }) => needsScan) ?? [];

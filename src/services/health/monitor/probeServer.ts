@@ -106,11 +106,13 @@ async function timeCommits(client: ZkClient, stop: AbortSignal): Promise<number 
   const end = performance.now() + SLOW_COMMIT.forMs;
   let [commitMs, readMs] = [Infinity, Infinity];
   try {
-    do {
+    // One slow commit proves nothing, since our own link may have stalled during it.
+    for (let count = 0; count < 2 || performance.now() < end; count++) {
       await sleep(COMMIT_GAP_MS, undefined, { signal });
       commitMs = Math.min(commitMs, await time(() => client.transaction([CHECK], { signal })));
       readMs = Math.min(readMs, await time(() => client.exists(ROOT, { signal })));
-    } while (commitMs - readMs > SLOW_COMMIT.ms && performance.now() < end);
+      if (commitMs - readMs <= SLOW_COMMIT.ms) break;
+    }
     return Math.max(0, commitMs - readMs);
   } catch {
     return undefined;

@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { ReportJson } from '../../../../src/domain/findings/reportText';
 import { ClientReader } from '../../../../src/services/operations/balance/clientReader';
 import { measureTop } from '../../../../src/services/operations/balance/top';
-import { bytes, path } from '../../engineSupport';
+import { bytes, path, until } from '../../engineSupport';
 import { zkw } from '../../zkwProcess';
 import { startServers, watch } from './scene';
 
@@ -13,7 +13,7 @@ async function check(...args: string[]): Promise<string[]> {
   return (JSON.parse(stdout) as ReportJson).findings.map((f) => `${f.severity} ${f.rule}`);
 }
 
-test('reports quotas, and an election without a restart', async () => {
+test('reports quotas, but not one election', async () => {
   const { ensemble, leader } = await startServers({ extraConfig: { enforceQuota: true } });
   const health = await watch(ensemble.connectString);
   const { client } = health;
@@ -34,9 +34,12 @@ test('reports quotas, and an election without a restart', async () => {
   leader.freeze();
   await health.waitFor('leader-elected', 'info');
   leader.resume();
-  expect((await health.waitFor('recently-started', 'warning')).title).toMatch(
-    /no server restarted/,
+  await until(
+    'the old leader follows',
+    () => health.live.report.claims?.every(({ status }) => status === 'confirmed') === true,
+    90_000,
   );
+  expect(health.find('recently-started')).toBeUndefined();
 });
 
 test('reports a majority that lost its data, and a broken epoch file', async () => {

@@ -20,7 +20,7 @@ async function startWithDisks(config: ConfigLines) {
 }
 
 describe('slow disks', () => {
-  test('are a warning on one server and an error on a majority, and then clear', async () => {
+  test('are a warning on one server and an error on a majority, and then over', async () => {
     const { ensemble, leader, follower, slowDown } = await startWithDisks({});
     keepBusy(await openSessions(ensemble.connectString, 2), 100);
     const health = await watch(ensemble.connectString);
@@ -32,7 +32,7 @@ describe('slow disks', () => {
     expect(servers.toSorted()).toEqual([leader.connectString, follower.connectString].sort());
     health.record('slow-disks');
     await Promise.all([slowDown(leader, 0), slowDown(follower, 0)]);
-    await until('the finding clears', () => health.find('slow-disk') === undefined);
+    await until('the finding is over', () => health.find('slow-disk')?.isOver === true);
   });
 
   test('show as a queue if the servers allow only srvr, with the setting that shows more', async () => {

@@ -3,7 +3,6 @@ import { sentences } from '../../../common/joinText';
 import type { Finding } from '../../../findings/finding';
 import { sortFindings } from '../../../findings/report';
 import { type RuleFinding, mergeSteps } from '../../../findings/rule';
-import { CLAIM_MS } from '../../../findings/thresholds';
 
 /** Adds other findings' servers and remedies to a finding, and makes it an error if one of them is. */
 export function absorb<T extends RuleFinding>(finding: T, others: readonly RuleFinding[]): T {
@@ -22,10 +21,10 @@ export function absorb<T extends RuleFinding>(finding: T, others: readonly RuleF
  * Moves each current cause, such as a pause, into the first outage that it explains, so that one
  * fault is one finding. A cause that has done no harm yet stays a finding of its own.
  */
-export function foldCauses(findings: readonly Finding[], now: number): Finding[] {
+export function foldCauses(findings: readonly Finding[]): Finding[] {
   const alarms = findings.filter(({ severity }) => severity !== 'info');
   const outageOf = (cause: Finding): Finding | undefined =>
-    cause.isCause === true && now - (cause.at ?? now) <= CLAIM_MS
+    cause.isCause === true && !cause.isOver
       ? alarms.find((outage) => outage.isOutage === true && involves(outage, cause))
       : undefined;
   const folded = findings.flatMap((finding) => {
@@ -46,10 +45,7 @@ export function foldCauses(findings: readonly Finding[], now: number): Finding[]
       ...(main.operation && { operation: main.operation }),
     };
   });
-  // A past cause must not be listed first while a server is out for another reason.
-  const isOver = ({ isCause, at = now }: Finding): number =>
-    Number(isCause === true && now - at > CLAIM_MS && alarms.some(({ isOutage }) => isOutage));
-  return sortFindings(folded.toSorted((a, b) => isOver(a) - isOver(b)));
+  return sortFindings(folded);
 }
 
 /** Commits wait for a quorum, so any server can delay them. */

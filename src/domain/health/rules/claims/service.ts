@@ -108,6 +108,8 @@ function describeSilence(
       ),
     ],
     servers: memberAddresses(all),
+    // A server that doesn't answer at all may only be restarting.
+    harm: dead.length === 0 ? 'certain' : undefined,
   };
 }
 
@@ -168,6 +170,7 @@ export function judgeCommits({ samples, model, now }: ClaimInput): Judgment {
     remedy: [{ text: l10n.t('Check the CPU, disk and network of {0}.', nameServers(suspects)) }],
     servers: memberAddresses(suspects),
     chart: 'writeTime',
+    harm: 'certain',
   });
 }
 
@@ -178,4 +181,5 @@ const describeStall = (stuck: readonly MemberSample[]): RuleFinding => ({
   cause: l10n.t('The disks may be stalled or full, or the leader cut off from its followers.'),
   remedy: [{ text: l10n.t("Check the disks, and read the leader's log."), asksForLog: true }],
   chart: 'writes',
+  harm: 'certain',
 });

@@ -24,6 +24,8 @@ import { readLogStep } from './quorum';
 
 /** Rejections older than this are history. Rejected clients retry about once a second. */
 const ONGOING_MS = 60_000;
+/** A server that reports no rejection for this long has stopped rejecting. */
+const QUIET_MS = 10_000;
 /** ZooKeeper's default `maxClientCnxns`. */
 const DEFAULT_LIMIT = 60;
 
@@ -120,10 +122,12 @@ function describeRejections(
   const samples = recentSamples(observations);
   const now = samples.at(-1)?.at ?? 0;
   const rejecting = currentMembers(observations).flatMap((member) => {
-    const steps = stepsOf(samples, member.address, rejectedOf).filter((step) => step.increase > 0);
-    const count = sumOf(steps, ({ increase }) => increase);
-    const last = steps.at(-1);
-    return last ? [{ member, count, since: last.from.at, at: last.to.at }] : [];
+    const steps = stepsOf(samples, member.address, rejectedOf);
+    const count = sumOf(steps, ({ increase }) => Math.max(0, increase));
+    const last = steps.findLast(({ increase }) => increase > 0);
+    if (!last) return [];
+    const isOver = steps.some(({ to }) => to.at - last.to.at > QUIET_MS);
+    return [{ member, count, since: last.from.at, at: last.to.at, isOver }];
   });
   if (rejecting.length === 0) return undefined;
   const members = rejecting.map(({ member }) => member);
@@ -147,6 +151,7 @@ function describeRejections(
     servers: memberAddresses(members),
     chart: 'connections',
     at,
+    isOver: rejecting.every(({ isOver }) => isOver),
   };
 }
 

@@ -82,6 +82,7 @@ function describeSlowDisks(
   );
   return {
     severity: delaysWrites ? 'error' : 'warning',
+    harm: delaysWrites ? 'certain' : undefined,
     title: l10n.t('Slow disk on {0}: fsync takes {1}', nameServers(members), worst),
     shortTitle: l10n.t('Slow disk: {0}', worst),
     evidence: sentences(

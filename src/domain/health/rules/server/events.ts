@@ -1,6 +1,5 @@
 import * as l10n from '../../../../base/l10n';
 import { sum, sumOf } from '../../../common/arithmetic';
-import { sentences } from '../../../common/joinText';
 import { capitalize } from '../../../common/language';
 import { formatCount, short } from '../../../common/numbers';
 import { formatTime } from '../../../common/time';
@@ -10,27 +9,32 @@ import {
   REJOINS,
   SESSION_STORM,
   SUSTAINED_SAMPLES,
-  ELECTION_MS,
+  REPEATED_ELECTIONS,
   REPEATED_STOPS,
 } from '../../../findings/thresholds';
-import { modelEnsemble, presenceOf, listReasons } from '../../monitoring/ensembleModel';
+import { modelEnsemble, presenceOf } from '../../monitoring/ensembleModel';
 import {
   type EnsembleSample,
   hasAllMembers,
   memberAt,
   sampleOf,
   type MemberSample,
-  hasContact,
 } from '../../monitoring/ensembleSample';
 import { latestEpoch } from '../../monitoring/ensembleWindow';
 import { ERROR_COUNTERS } from '../../monitoring/errorCounters';
 import type { ServerObservations } from '../../monitoring/observations';
-import { isVoting } from '../../monitoring/presence';
 import type { ServerSample } from '../../monitoring/sample';
 import { memberAddresses, nameServers, nameMachines } from '../../monitoring/serverNames';
 import { isNewProcess } from '../../monitoring/serverWindow';
 import { counterObstacle, findGaps, metricObstacle, sampleCountObstacle } from './gaps';
-import { answeringMembers, currentMembers, recentSamples, spanOf, stepsOf } from './history';
+import {
+  answeringMembers,
+  currentMembers,
+  mayBeOurLink,
+  recentSamples,
+  spanOf,
+  stepsOf,
+} from './history';
 import { durationText } from './pauses';
 import { readLogStep } from './quorum';
 
@@ -101,11 +105,10 @@ export function errorsRising(observations: ServerObservations): RuleOutcome[] {
 /** Finds what kept failing while we watched, even if it works at the moment. */
 function findFlapping(observations: ServerObservations): RuleFinding[] {
   const recent = recentSamples(observations);
-  // A forwarded port also closes when its tunnel drops.
-  const isSeen = (sample: EnsembleSample) => hasContact(sample) || !observations.isForwardable;
+  const seen = recent.filter((sample) => !mayBeOurLink(sample, observations));
   const members = currentMembers(observations);
   const crashes = members.flatMap((member): RuleFinding | [] => {
-    const stops = member.isShared ? [] : listStops(recent.filter(isSeen), member);
+    const stops = member.isShared ? [] : listStops(seen, member);
     const planned = (observations.plannedStops ?? []).filter(
       ({ id, at }) => id === (member.id ?? 0) && at >= (recent[0]?.at ?? 0),
     );
@@ -127,7 +130,7 @@ function findFlapping(observations: ServerObservations): RuleFinding[] {
       at: stops.at(-1),
     };
   });
-  return [...crashes, ...findPastOutage(recent, isSeen), ...findRejoins(observations)];
+  return [...crashes, ...findRejoins(observations)];
 }
 
 /** Returns when a serving server was next seen down, or with the counters of a new process. */
@@ -146,36 +149,14 @@ function listStops(samples: readonly EnsembleSample[], member: MemberSample): nu
   });
 }
 
-/** Finds the latest loss of the quorum that has ended, and took longer than an election. */
-function findPastOutage(
-  samples: readonly EnsembleSample[],
-  isSeen: (sample: EnsembleSample) => boolean,
-): RuleFinding[] {
-  let run: EnsembleSample[] = [];
-  let longRun: EnsembleSample[] = [];
-  let outage: EnsembleSample[] = [];
-  for (const sample of samples) {
-    const { hasQuorum, absent, voters } = modelEnsemble(sample);
-    if (spanOf(run) >= ELECTION_MS) longRun = run;
-    if (hasQuorum) outage = longRun;
-    // The voters that we can't see may have a quorum of their own.
-    const isLost = !hasQuorum && voters > 1 && 2 * absent.filter(isVoting).length >= voters;
-    run = isLost && isSeen(sample) ? [...run, sample] : [];
-  }
-  const [first] = outage;
-  if (!first) return [];
-  const model = modelEnsemble(first);
-  const time = formatTime(first.at, samples.at(-1)?.at);
-  return [
-    {
-      severity: 'warning',
-      title: l10n.t('The quorum was lost for {0} at {1}', durationText(spanOf(outage)), time),
-      evidence: l10n.t('At that time: {0}', sentences(listReasons(model.absent, model))),
-      remedy: [readLogStep(first.members)],
-      chart: 'elections',
-      at: first.at,
-    },
-  ];
+/** Counts the elections that every server lived through. A restart lowers a server's count. */
+function countElections(observations: ServerObservations): number {
+  const samples = recentSamples(observations);
+  const rises = currentMembers(observations).map(({ address }) => {
+    const joins = samples.flatMap((one) => sampleOf(memberAt(one, address))?.totals.joins ?? []);
+    return (joins.at(-1) ?? 0) - (joins[0] ?? 0);
+  });
+  return Math.min(...rises);
 }
 
 /** Finds the servers that kept rejoining the same leader. */
@@ -231,11 +212,11 @@ export function recentlyStarted(observations: ServerObservations): RuleOutcome[]
     ({ sample }) => (sample.uptimeMs ?? Infinity) < EVENT_MS,
   );
   if (!latest || recent.length === 0) return gaps;
-  const uptimes = recent.map(({ sample }) => sample.uptimeMs ?? 0);
   const failed = recent.filter(
     ({ sample }) => sample.errors?.[THREAD_FAILURES] && !isRestartSideEffect(sample, latest),
   );
-  if (failed.length === 0 && !isUnplannedElection(latest)) return gaps;
+  const elections = isUnplannedElection(latest) ? countElections(observations) : 0;
+  if (failed.length === 0 && elections < REPEATED_ELECTIONS) return gaps;
   const suspects = failed.length > 0 ? failed : recent;
   const finding: RuleFinding = {
     severity: 'warning',
@@ -246,11 +227,8 @@ export function recentlyStarted(observations: ServerObservations): RuleOutcome[]
     ...(failed.length > 0
       ? { title: l10n.t('A critical thread has failed on {0}', nameServers(failed)) }
       : {
-          title: l10n.t(
-            'An election {0} ago, although no server restarted',
-            durationText(Math.min(...uptimes)),
-          ),
-          shortTitle: l10n.t('Unplanned election'),
+          title: l10n.t('{0} elections, although no server restarted', elections),
+          shortTitle: l10n.t('Repeated elections'),
           cause: l10n.t(
             'Possible causes: the leader paused or ran out of memory, a network or disk fault, a reconfig, or a zxid rollover.',
           ),

@@ -42,6 +42,12 @@ export const formatEventTime = (since: number, at: number, now: number | undefin
 export const lastResponseBefore = (samples: readonly EnsembleSample[], at: number): number =>
   samples.findLast((sample) => sample.at < at && hasContact(sample))?.at ?? at;
 
+/** Whether a tunnel can explain a sample: one that drops closes its ports, or hangs. */
+export const mayBeOurLink = (
+  sample: EnsembleSample,
+  { isForwardable, isTunneled }: ServerObservations,
+): boolean => !hasContact(sample) && (isForwardable === true || isTunneled === true);
+
 /** Returns the members as of the latest sample. */
 export const currentMembers = ({ samples }: ServerObservations): readonly MemberSample[] =>
   samples.at(-1)?.members ?? [];

@@ -8,6 +8,7 @@ import { modelEnsemble, presenceOf } from '../../monitoring/ensembleModel';
 import {
   type EnsembleSample,
   type MemberSample,
+  hasContact,
   memberAt,
   roleOf,
   SAMPLE_TIMEOUT_MS,
@@ -18,7 +19,14 @@ import type { ServerSample } from '../../monitoring/sample';
 import { nameServers } from '../../monitoring/serverNames';
 import { breakBetween } from '../../monitoring/serverWindow';
 import { counterObstacle, findGaps } from './gaps';
-import { currentMembers, formatEventTime, recentSamples, spanOf, stepsOf } from './history';
+import {
+  currentMembers,
+  formatEventTime,
+  mayBeOurLink,
+  recentSamples,
+  spanOf,
+  stepsOf,
+} from './history';
 import { readLogStep, recoverySteps } from './quorum';
 
 /** A period in which a server did nothing. */
@@ -96,9 +104,9 @@ function findSilences(samples: readonly EnsembleSample[], member: MemberSample):
     const { sign } = presenceOf(member, sample);
     // Reconnecting clients soon fill a paused server's accept backlog.
     if (sign === 'timeout' || (run.length > 0 && sign === 'connectTimeout')) {
-      const { members } = sample;
-      if (members.length === 1 || members.some((one) => !presenceOf(one, sample).hasFailed))
-        run.push(sample);
+      // Our own link can fail or return in the middle of a sample, so its neighbors count too.
+      const around = samples.slice(Math.max(0, index - 1), index + 2);
+      if (sample.members.length === 1 || around.every(hasContact)) run.push(sample);
       continue;
     }
     // A server that wakes up hangs up on the queries that have waited for it.
@@ -139,8 +147,10 @@ export function describePause({ member, wasLeader, ms, kind }: Pause): string {
 /** Reports each server's longest recent pause. */
 export function serverPaused(observations: ServerObservations): RuleOutcome[] {
   const samples = recentSamples(observations);
+  // A lone server has no peer whose answers would show that our tunnel works.
+  const seen = samples.filter((one) => one.members.length > 1 || !mayBeOurLink(one, observations));
   const findings = currentMembers(observations).flatMap((member) => {
-    const pauses = findPauses(samples, member);
+    const pauses = findPauses(seen, member);
     const worst =
       pauses.find(({ kind }) => kind === 'ongoing') ?? pauses.toSorted((a, b) => b.ms - a.ms)[0];
     return worst ? [describeRecent(worst, pauses.length, samples)] : describeEarlier(member);
@@ -186,6 +196,7 @@ function describeRecent(
     servers: [member.address],
     chart: 'connections',
     at,
+    ...(kind !== 'ongoing' && { isOver: true, harm: 'certain' }),
   };
 }
 

@@ -137,6 +137,8 @@ function describeBurst(burst: Burst, observations: ServerObservations): RuleFind
     shortTitle: expired === 1 ? l10n.t('1 session expired') : l10n.t('{0} sessions expired', count),
     chart: 'connections',
     at,
+    isOver: true,
+    harm: 'certain',
   } as const;
   const evidence = l10n.t(
     'Of {0} sessions, {1} expired, and lost their ephemeral znodes, locks and watches.',

@@ -36,7 +36,7 @@ describe('recently-started', () => {
   it.each<[string, (id: number) => Values, string]>([
     ['a new ensemble', () => joined(1), ''],
     ['a restarted leader', (id) => joined(id === 1 ? 1 : 2), ''],
-    ['an election without a restart', () => joined(2), 'warning'],
+    ['one election without a restart', () => joined(2), ''],
     ['a failed thread', (id) => ({ unrecoverable_error_count: id === 1 ? 1 : 0 }), 'warning'],
     ['an old election', () => ({ ...joined(2), uptime: DAY_MS }), ''],
   ])('grades %s', (_, values, severity) => {
@@ -57,6 +57,17 @@ describe('recently-started', () => {
     const observations = withValues((index, id) => ({
       uptime: DAY_MS,
       ...joined(id === 2 ? (joins[index] ?? 0) : 1),
+    }));
+    expect(titlesOf(observations)).toEqual(titles);
+  });
+
+  it.each([
+    [1, []],
+    [2, ['warning: 2 elections, although no server restarted']],
+  ])('judges %i elections that it watched', (count, titles) => {
+    const observations = withValues((index) => ({
+      uptime: 5_000,
+      ...joined(4 + Math.min(index, count)),
     }));
     expect(titlesOf(observations)).toEqual(titles);
   });

@@ -44,15 +44,6 @@ describe('an ensemble that works again', () => {
     expect(findingsOf('recently-started', { ...observed, plannedStops })).toHaveLength(count);
   });
 
-  it.each(['', 'hhh '])(
-    'reports a quorum that was lost for longer than an election (then "%s")',
-    (gap) => {
-      expect(titlesAfter('exx '.repeat(11) + gap)).toMatch(
-        /^warning: The quorum was lost for 20 s at .*$/,
-      );
-    },
-  );
-
   it.each([
     ['two stops', '.x. ... '.repeat(2)],
     ['a rolling restart', 'x.. x.. e.. ... .x. .x. .e. ... hhx eex eex ..e '],

@@ -275,7 +275,6 @@ it('reports each unknown claim as an essential gap', () => {
 });
 
 describe('causes', () => {
-  const NOW = 100_000;
   const base = { system: 'zookeeper', severity: 'warning', evidence: '', paths: [] } as const;
   const outage: Finding = {
     ...base,
@@ -299,8 +298,7 @@ describe('causes', () => {
     ['on another server', { servers: ['s3'] }, {}, false],
     ['on no server', { servers: undefined }, {}, false],
     ['on any server, if commits stall', { servers: ['s3'] }, { rule: 'not-committing' }, true],
-    ['from 90 seconds ago', { at: NOW - 90_000 }, {}, true],
-    ['from before that', { at: NOW - 90_001 }, {}, false],
+    ['that are over', { isOver: true }, {}, false],
     ['that are harmless', { severity: 'info' }, {}, false],
     ['beside a finding that is no outage', {}, { isOutage: false }, false],
   ])('%s', (_, cause, effect, isFolded) => {
@@ -308,7 +306,7 @@ describe('causes', () => {
       { ...pause, ...cause },
       { ...outage, ...effect },
     ];
-    expect(foldCauses(findings, NOW)).toHaveLength(isFolded ? 1 : 2);
+    expect(foldCauses(findings)).toHaveLength(isFolded ? 1 : 2);
   });
 
   it('lend the outage their severity, and the first one’s remedy and actions', () => {
@@ -319,7 +317,7 @@ describe('causes', () => {
       severity: 'error',
       remedy: [{ text: 'No.' }],
     } as const;
-    expect(foldCauses([first, second, outage], NOW)).toMatchObject([
+    expect(foldCauses([first, second, outage])).toMatchObject([
       {
         title: 'Out',
         severity: 'error',
@@ -330,7 +328,7 @@ describe('causes', () => {
       },
     ]);
     expect(
-      foldCauses([pause, { ...outage, tile: 'quorum', operation: 'rebalance' }], NOW),
+      foldCauses([pause, { ...outage, tile: 'quorum', operation: 'rebalance' }]),
     ).toMatchObject([
       { severity: 'warning', cause: 'Paused.', tile: 'quorum', operation: 'rebalance' },
     ]);

@@ -1,0 +1,125 @@
+// The rules say what is wrong now. This module remembers when the service suffered, so that a check
+// doesn't end with "working" after it has watched writes stall. Rollouts and rebalancing decide by
+// the claims, which know nothing of it.
+
+import * as l10n from '../../../base/l10n';
+import { groupBy } from '../../common/groupBy';
+import { sentences } from '../../common/joinText';
+import type { Finding } from '../../findings/finding';
+import { ELECTION_MS, EVENT_MS, SUSTAINED_SAMPLES } from '../../findings/thresholds';
+import { modelEnsemble, presenceOf } from '../monitoring/ensembleModel';
+import { type EnsembleSample, memberAt } from '../monitoring/ensembleSample';
+import type { ServerObservations } from '../monitoring/observations';
+import { isVoting } from '../monitoring/presence';
+import {
+  formatEventTime,
+  mayBeOurLink,
+  recentSamples,
+  spanOf,
+  trailingSamples,
+} from './server/history';
+
+/** A period in which one rule saw the service suffer. Times are on the samples' clock. */
+export interface Episode {
+  /** The first of its most severe findings. */
+  readonly finding: Finding;
+  readonly from: number;
+  readonly to: number;
+  /** Whether the rule itself still reports it. */
+  readonly isReported: boolean;
+}
+
+/** What one check of the servers hands to the next. */
+export interface Memory {
+  readonly episodes: readonly Episode[];
+  /** Episodes are kept for `EVENT_MS`, and beyond that if they ended after this time. */
+  readonly keepSince?: number | undefined;
+}
+
+/** Adds the latest sample's findings to the episodes, and drops the episodes that are too old. */
+export function advanceEpisodes(
+  { episodes, keepSince = Infinity }: Memory,
+  findings: readonly Finding[],
+  observations: ServerObservations,
+): Episode[] {
+  const latest = observations.samples.at(-1);
+  if (!latest) return [...episodes];
+  // An address that turns out to be shared has had the counters of several servers.
+  const isMistaken = ({ at, servers = [] }: Finding): boolean =>
+    at !== undefined && servers.some((address) => memberAt(latest, address)?.isShared);
+  const kept = episodes.filter(
+    ({ finding, to }) => to >= Math.min(keepSince, latest.at - EVENT_MS) && !isMistaken(finding),
+  );
+  const open = new Map(kept.flatMap((one) => (one.isReported ? [[keyOf(one.finding), one]] : [])));
+  const reported = findings.flatMap((finding): Episode | [] => {
+    const from = findStartOfHarm(finding, observations, latest.at);
+    if (from === undefined) return [];
+    const before = open.get(keyOf(finding));
+    open.delete(keyOf(finding));
+    return {
+      finding: before ? worseOf(before.finding, finding) : finding,
+      from: before?.from ?? from,
+      to: finding.at ?? latest.at,
+      isReported: true,
+    };
+  });
+  const ended = [...open.values()].map((one) => ({ ...one, isReported: false }));
+  return [...kept.filter(({ isReported }) => !isReported), ...ended, ...reported];
+}
+
+const keyOf = ({ rule, at, servers }: Finding): string =>
+  at === undefined ? rule : [rule, at, servers].join();
+
+const worseOf = (first: Finding, later: Finding): Finding =>
+  later.severity === 'error' && first.severity !== 'error' ? later : first;
+
+/** Returns since when the service has suffered, or undefined if the finding doesn't prove that. */
+function findStartOfHarm(
+  { harm, severity, at }: Finding,
+  observations: ServerObservations,
+  now: number,
+): number | undefined {
+  if (harm === undefined || severity === 'info') return undefined;
+  if (harm === 'certain') return at ?? now;
+  const run = trailingSamples(
+    recentSamples(observations),
+    (sample) => !mayBeOurLink(sample, observations) && isMajorityOut(sample),
+  );
+  return run.length >= SUSTAINED_SAMPLES && spanOf(run) >= ELECTION_MS ? run[0]?.at : undefined;
+}
+
+/** The voters that we can't see may have a quorum of their own, and a lone server may restart. */
+function isMajorityOut(sample: EnsembleSample): boolean {
+  const { hasQuorum, servers, absent, voters } = modelEnsemble(sample);
+  const out = servers.filter(
+    (one) => isVoting(one) && (absent.includes(one) || presenceOf(one, sample).sign === 'timeout'),
+  );
+  return !hasQuorum && voters > 1 && 2 * out.length >= voters;
+}
+
+/** Returns one finding for each rule that had episodes, and no longer reports any. */
+export function describeEpisodes(episodes: readonly Episode[], now: number): Finding[] {
+  return [...groupBy(episodes, ({ finding }) => finding.rule).values()].flatMap((group) => {
+    if (group.some(({ isReported }) => isReported)) return [];
+    const worst = group.map(({ finding }) => finding).reduce(worseOf);
+    // An event, such as a pause, already states its time.
+    if (worst.isOver) return worst;
+    const { system, rule, paths, servers, chart, cause, title, shortTitle = title } = worst;
+    const at = Math.max(...group.map(({ to }) => to));
+    return {
+      ...{ system, rule, paths, servers, chart, cause, at },
+      severity: 'warning',
+      isOver: true,
+      title: l10n.t('Earlier ({0}): {1}', formatEventTime(group[0].from, at, now), title),
+      shortTitle: l10n.t('Earlier: {0}', shortTitle),
+      evidence: sentences(
+        group.length > 1 && l10n.t('It happened {0} times.', group.length),
+        l10n.t('At that time: {0}', worst.evidence),
+      ),
+      // The steps that end an outage, such as a restart, would only do harm now.
+      remedy: worst.isOutage
+        ? [{ text: l10n.t("Look up that time in the servers' logs.") }]
+        : worst.remedy,
+    };
+  });
+}
