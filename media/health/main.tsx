@@ -64,7 +64,16 @@ function show(): void {
   if (!snapshot) return;
   const { status, charts, bands, state } = snapshot;
   const shownCharts = findChartsWithData(charts, rows, status.servers.length);
-  const data = { status, charts, bands, rows, limits, shownCharts, colors };
+  const isWhole = !status.isPartialView;
+  const data = {
+    status,
+    charts,
+    bands,
+    rows,
+    limits: isWhole ? limits : undefined,
+    shownCharts,
+    colors,
+  };
   const hasPrometheus = limits?.prometheus === 'set';
   render(
     <HealthContext.Provider value={{ ...data, preferences, setPreferences, openSection, post }}>
@@ -79,9 +88,9 @@ function show(): void {
           {!status.rollout && <Overview />}
           <Findings />
           <Servers sessions={sessions} />
-          <Limits />
-          {balance && <LoadBalance {...balance} />}
-          {balance && (
+          {isWhole && <Limits />}
+          {isWhole && balance && <LoadBalance {...balance} />}
+          {isWhole && balance && (
             <Disclosure id="top" title={l10n.t('Busiest clients and paths')}>
               <Busiest {...balance} />
             </Disclosure>
@@ -183,6 +192,7 @@ function Overview() {
           </ActionButton>
         )}
       </Header>
+      {status.unchecked && <p class="note">{status.unchecked}</p>}
       {tiles.length > 0 && (
         <Tiles>{[...tiles, ...(limits ? [limits.tile] : [])].map(toTile)}</Tiles>
       )}

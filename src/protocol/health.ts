@@ -67,6 +67,10 @@ export interface HealthStatus {
   readonly title: string;
   /** The one step that follows it. Reading the logs is a button. */
   readonly nextStep: RemedyStep | undefined;
+  /** Whether a voter is unchecked. The page then has no figures for the whole ensemble. */
+  readonly isPartialView: boolean;
+  /** Which voters those are and how to reach them, unless the verdict says so. */
+  readonly unchecked: string | undefined;
   /** Short facts about what the verdict is based on. */
   readonly facts: readonly string[];
   /** `past` is a data folder, which has no servers. `removed` can't be connected again. */

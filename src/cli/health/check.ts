@@ -24,6 +24,7 @@ import {
   summarizeLimits,
 } from '../../domain/health/limits/limitText';
 import type { ScannedLog } from '../../domain/health/logs/logScanner';
+import { remarkOnUnchecked } from '../../domain/health/monitoring/coverage';
 import type { EnsembleSample } from '../../domain/health/monitoring/ensembleSample';
 import { checkFolders, type FolderProblem } from '../../domain/health/rules/folderRules';
 import {
@@ -220,10 +221,15 @@ async function check(connection: string | undefined, path: ZPath, values: Values
     await write(`${JSON.stringify({ ...reportJson(report), limits: limitsJson(limits) })}\n`);
   } else if (values.details) {
     await write(
-      formatReport(name, report, readLogs) + (past ? `\n${formatLimits(limits, past.origin)}` : ''),
+      formatReport(name, report, readLogs) +
+        (past && limits.length > 0 ? `\n${formatLimits(limits, past.origin)}` : ''),
     );
   } else {
-    const remarks = [past?.problem, describeNearLimit(limits, report)];
+    const remarks = [
+      remarkOnUnchecked(live?.sample),
+      past?.problem,
+      describeNearLimit(limits, report),
+    ];
     await write(
       formatSummary(
         name,

@@ -7,14 +7,15 @@ import { verdictOf } from './report';
 export const problemsOfReport = ({ findings }: Report): Finding[] =>
   findings.filter(({ severity }) => severity !== 'info');
 
+const firstSentence = (text: string): string => text.split(/(?<=\.) |(?<=。)/)[0] ?? text;
+
 /** Returns what mainly keeps a report from a verdict. */
 function findObstacle({
   notChecked,
   claims,
 }: Report): Pick<HealthClaim, 'evidence' | 'nextStep' | 'asksForLog'> | undefined {
   const gap = notChecked.find(({ isEssential }) => isEssential);
-  const isVouchedFor = notChecked.some(({ isClaim, isEssential }) => isClaim && !isEssential);
-  const open = claims?.find(({ status }) => status === 'unknown' && !isVouchedFor);
+  const open = claims?.find(({ status }) => status === 'unknown');
   return open ?? (gap && { evidence: gap.reason });
 }
 
@@ -41,8 +42,6 @@ function describeScope({ claims, notChecked, applications = [] }: Report): strin
   const skipped = new Set(applications.flatMap(gapsOf).map(({ subject }) => subject));
   return sentences(
     claims ? l10n.t('ZooKeeper is working.') : l10n.t('The znodes show no problem.'),
-    notChecked.some(({ isClaim }) => isClaim) &&
-      l10n.t('The leader counts every voter, but some servers were not checked.'),
     skipped.size > 0 && l10n.t('Not checked: {0}.', commaList([...skipped])),
   );
 }
@@ -52,12 +51,17 @@ export function describeVerdict(report: Report): string {
   const worst = findLeading(report);
   if (worst) return worst.title;
   if (verdictOf(report) === 'healthy') return describeScope(report);
-  const [reason] = findObstacle(report)?.evidence.split(/(?<=\.) |(?<=。)/) ?? [];
-  if (reason === undefined) return l10n.t('nothing could be checked');
+  const obstacle = findObstacle(report);
+  if (!obstacle) return l10n.t('nothing could be checked');
+  const reason = firstSentence(obstacle.evidence);
   return report.claims?.some(({ id, status }) => id === 'commits' && status === 'confirmed')
     ? l10n.t('running, but not fully checked. {0}', reason)
     : l10n.t('health unknown. {0}', reason);
 }
+
+/** Whether a text already has the first sentence of a remark. */
+export const hasSaid = (text: string, remark: string): boolean =>
+  text.includes(firstSentence(remark));
 
 /** Counts the problems: `2 errors, 1 warning`. Undefined unless there are several. */
 export function describeProblemCounts(report: Report): string | undefined {

@@ -12,10 +12,9 @@ export function sortFindings(findings: readonly Finding[]): Finding[] {
   return findings.toSorted((a, b) => rank(a) - rank(b));
 }
 
-/** Turns advice into warnings, and requires every claim, so that both can fail a check. */
+/** Turns advice into warnings, so that it can fail a check. */
 export const enforceAdvice = (report: Report): Report => ({
   ...report,
-  notChecked: report.notChecked.map((gap) => (gap.isClaim ? { ...gap, isEssential: true } : gap)),
   findings: report.findings.map((finding) =>
     finding.isAdvice ? { ...finding, severity: 'warning' } : finding,
   ),

@@ -9,6 +9,7 @@ import {
   describeProblemCounts,
   describeVerdict,
   findLeadingProblem,
+  hasSaid,
   problemsOfReport,
 } from './answer';
 import type { HealthClaim, Finding, NotChecked, RemedyStep, Report } from './finding';
@@ -145,7 +146,7 @@ export function formatSummary(
   });
   const notes = [
     ...minor.filter(({ isAdvice }) => isAdvice).map(formatTitle),
-    ...remarks,
+    ...remarks.filter((remark) => !hasSaid([verdict, ...obstacles].join(' '), remark)),
     // The verdict says nothing about the znodes that were skipped.
     ...new Set(skipped.map(({ reason }) => reason)),
     ...minor.filter(({ isAdvice }) => !isAdvice).map(formatTitle),

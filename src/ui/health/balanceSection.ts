@@ -4,6 +4,7 @@ import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { formatTime } from '../../domain/common/time';
 import { servingMembers } from '../../domain/health/monitoring/clientSurvey';
+import { isPartialView } from '../../domain/health/monitoring/coverage';
 import { sampleOf } from '../../domain/health/monitoring/ensembleSample';
 import type { Ephemerals, QueryResult } from '../../domain/health/monitoring/observations';
 import type { BalanceRequest, BalanceState } from '../../protocol/balance';
@@ -80,7 +81,9 @@ export class BalanceSection extends DisposableOwner {
     const counts = (sample ? servingMembers(sample) : []).map(
       (member) => sampleOf(member)?.gauges.connections ?? 0,
     );
-    return counts.length > 0 && Math.max(...counts) <= MAX_LISTED_CONNECTIONS;
+    return (
+      !isPartialView(sample) && counts.length > 0 && Math.max(...counts) <= MAX_LISTED_CONNECTIONS
+    );
   }
 
   private update(): void {

@@ -6,6 +6,7 @@ import {
   describeProblemCounts,
   describeVerdict,
   findLeadingProblem,
+  hasSaid,
 } from '../../domain/findings/answer';
 import type { Finding, Report } from '../../domain/findings/finding';
 import { distinctFindings, mergeReports, verdictOf } from '../../domain/findings/report';
@@ -15,6 +16,7 @@ import { type ChartId, CHARTS, defineChart } from '../../domain/health/charts/ch
 import { formatRowsAsCsv } from '../../domain/health/charts/csv';
 import { markersBetween, type ChartMarker } from '../../domain/health/charts/markers';
 import { type ChartRow, packRows, Rows } from '../../domain/health/charts/rows';
+import { isPartialView, remarkOnUnchecked } from '../../domain/health/monitoring/coverage';
 import { hasContact } from '../../domain/health/monitoring/ensembleSample';
 import type { Reading } from '../../domain/health/monitoring/ensembleWindow';
 import type { ServerObservations } from '../../domain/health/monitoring/observations';
@@ -219,7 +221,8 @@ export class HealthController implements Disposable {
     const reports = source && current ? [source.check.report] : [];
     if (this.logs) reports[0] = this.logs.explain(reports[0], current?.sample);
     if (source && current && plan) reports.push(plan.check(source.check.observations));
-    const limits = current && this.context.getLimitReport?.();
+    const isPartial = isPartialView(current?.sample);
+    const limits = current && !isPartial && this.context.getLimitReport?.();
     // The limits may be a few samples old, so they can't vouch for the servers.
     if (limits) reports.push({ ...limits, passed: [] });
     const isOpen = connection === 'live' || connection === 'past';
@@ -254,8 +257,11 @@ export class HealthController implements Disposable {
     const tone = isWaiting ? 'unknown' : verdictOf(judged);
     // A connection is often named after its first host, which would read as the one at fault.
     const isAboutServers = isOpen && !isWaiting && !!findLeadingProblem(judged)?.servers?.length;
+    const unchecked = isWaiting ? undefined : remarkOnUnchecked(current?.sample);
     return {
       tone,
+      isPartialView: isPartial,
+      unchecked: unchecked && !hasSaid(verdict, unchecked) ? unchecked : undefined,
       title: isAboutServers ? verdict : l10n.t('{0}: {1}', displayName(name), verdict),
       nextStep: isOpen && !isWaiting ? chooseNextStep(judged, readLogs) : undefined,
       facts: isOpen

@@ -145,14 +145,15 @@ export class LimitsSection extends DisposableOwner {
     const reloadMs = RELOAD_MS[this.profile?.prometheus ? 'prometheus' : 'daily'];
     if (!this.loading && performance.now() - this.loadedAt >= reloadMs) return this.reload();
     const isCheap = this.past?.history?.source !== 'prometheus' || observations.samples.length < 4;
-    if (isCheap || performance.now() - this.assessedAt >= UPDATE_INTERVAL_MS) this.assess();
+    if (isCheap || !this.view || performance.now() - this.assessedAt >= UPDATE_INTERVAL_MS)
+      this.assess();
   }
 
   private assess(): void {
     const { observations } = this.check;
     const { limits, report } = judgeLimits({ observations, tree: this.tree }, this.past);
     this.report = report;
-    this.view = toLimitsView(limits, report);
+    this.view = limits.length > 0 ? toLimitsView(limits, report) : undefined;
     this.assessedAt = performance.now();
     this.post({ type: 'limits', state: this.state });
   }

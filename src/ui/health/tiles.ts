@@ -1,9 +1,11 @@
 import * as l10n from '../../base/l10n';
 import { sum, sumOf } from '../../domain/common/arithmetic';
 import { formatCount, measuredText, short, significant } from '../../domain/common/numbers';
+import { formatTime } from '../../domain/common/time';
 import type { Finding } from '../../domain/findings/finding';
 import { CLAIM_MS } from '../../domain/findings/thresholds';
 import { servingMembers } from '../../domain/health/monitoring/clientSurvey';
+import { isPartialView } from '../../domain/health/monitoring/coverage';
 import {
   isPresenceUnknown,
   isUnlisted,
@@ -44,6 +46,22 @@ export function buildTiles(
   const worstOf = (id: Finding['tile']): Finding | undefined =>
     findings.find(({ tile, severity }) => tile === id && severity !== 'info');
   const serving = servingMembers(sample);
+  const quorum: HealthTile = {
+    id: 'quorum',
+    title: l10n.t('Quorum'),
+    ...describeQuorum(sample, worstOf('quorum')),
+    marks: shownMembers(sample).map((member): Tone => {
+      if (serving.includes(member)) return 'healthy';
+      return presenceOf(member, sample).state === 'down' ? 'error' : 'unknown';
+    }),
+  };
+  const latencyTile = {
+    id: 'latency',
+    title: l10n.t('Write latency'),
+    tone: worstOf('latency')?.severity,
+  };
+  if (hasContact(sample) && isPartialView(sample))
+    return [quorum, { ...latencyTile, ...describeTestCommit(sample) }];
   // On a quiet ensemble, only some samples have a write.
   const recent = readings.filter((past) => sample.at - past.sample.at <= RECENT_MS);
   const latencies = serving.length > 0 ? recent.map(writeLatency) : [];
@@ -54,25 +72,15 @@ export function buildTiles(
     .filter(({ at, commitMs }) => commitMs !== undefined && sample.at - at <= CLAIM_MS);
   const latency = reported ?? Math.max(1, probe?.commitMs ?? NaN) / 1000;
   return [
+    quorum,
     {
-      id: 'quorum',
-      title: l10n.t('Quorum'),
-      ...describeQuorum(sample, worstOf('quorum')),
-      marks: shownMembers(sample).map((member): Tone => {
-        if (serving.includes(member)) return 'healthy';
-        return presenceOf(member, sample).state === 'down' ? 'error' : 'unknown';
-      }),
-    },
-    {
-      id: 'latency',
-      title: l10n.t('Write latency'),
+      ...latencyTile,
       value: Number.isNaN(latency) ? NO_VALUE : measuredText(significant(latency, 2), 's'),
       exact: Number.isNaN(latency) ? undefined : measuredText(latency, 's'),
       detail:
         reported === undefined && probe
           ? l10n.t('one test commit')
           : describeWrites(reading, latency, measureWriteRate(recent)),
-      tone: worstOf('latency')?.severity,
       trend: readings.slice(-TREND_SAMPLES).map(writeLatency).filter(Number.isFinite),
     },
     clientTile(
@@ -82,6 +90,18 @@ export function buildTiles(
       findings.find(({ operation }) => operation === 'rebalance'),
     ),
   ];
+}
+
+/** Our own commit needs a quorum, so its time holds however few servers we can read. */
+function describeTestCommit(sample: EnsembleSample): Pick<HealthTile, 'value' | 'detail'> {
+  const probe = servingMembers(sample)
+    .map(selfReportOf)
+    .find((one) => one?.commitMs !== undefined);
+  if (probe?.commitMs === undefined) return { value: NO_VALUE, detail: l10n.t('not measured') };
+  return {
+    value: measuredText(significant(Math.max(1, probe.commitMs) / 1000, 2), 's'),
+    detail: l10n.t('one test commit at {0}', formatTime(probe.at, sample.at)),
+  };
 }
 
 /** Leaves out replaced hosts that are still in the connect string. */
@@ -204,9 +224,8 @@ function clientTile(
     .join(' / ');
   const reads = readings.at(-1)?.window?.reads;
   const rate = reads === undefined ? '' : l10n.t('{0} reads/s', short(reads, 2));
-  const isPartial =
-    serving.every(({ isShared }) => isShared) || modelEnsemble(sample).unknown.length > 0;
-  const load = isPartial ? l10n.t('not all servers') : rate;
+  // An observer may be out of reach.
+  const load = modelEnsemble(sample).unknown.length > 0 ? l10n.t('not all servers') : rate;
   return {
     ...tile,
     // A longer list would not fit on one line.

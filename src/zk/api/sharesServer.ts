@@ -23,6 +23,13 @@ export function isForwardable(route: Route): boolean {
   return serverAddresses(route).some((address) => address.startsWith('localhost:'));
 }
 
+/** Whether every address of a route ends at a port on this machine. */
+export const isAllLocal = ({ connectString, addressMap }: Route): boolean =>
+  gatewayOf(addressMap) === undefined &&
+  hostsOf(connectString).every((server) =>
+    LOCAL.test(canonicalHost(applyAddressMap(server, addressMap).host)),
+  );
+
 /** Loopback and wildcard addresses in canonical form. Both reach the local machine. */
 const LOCAL = /^(?:localhost|127(?:\.\d+){3}|0\.0\.0\.0|\[::1?\])$/;
 

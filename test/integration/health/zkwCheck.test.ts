@@ -110,7 +110,7 @@ describe('zkw check', () => {
     }
   });
 
-  it('says first that a server is dead, and then how to read its log', async () => {
+  it('names both the tunnel and the server if a local port is closed', async () => {
     const { code, stdout, stderr } = await zkw([
       'check',
       '127.0.0.1:1',
@@ -121,9 +121,9 @@ describe('zkw check', () => {
     ]);
     expect({ code, stderr }).toEqual({ code: 1, stderr: '' });
     expect(stdout).toMatch(
-      /^Error: Nothing is listening at 127.0.0.1:1 .*\n +Next: Read the logs.*\n.*\n +--log-command /,
+      /^Error: Nothing answers at 127.0.0.1:1 .*\n +Next: Check the tunnel or containers, then the servers/,
     );
-    expect(stdout.match(/Nothing is listening|Not checked/g)).toHaveLength(1);
+    expect(stdout.match(/Nothing answers|Not checked/g)).toHaveLength(1);
   });
 
   it('gives no verdict for a path or a chroot that does not exist', async () => {

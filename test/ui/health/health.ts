@@ -329,7 +329,7 @@ export const healthPage = (scene: () => HealthScene) =>
 
     longIt('says so when the last server dies while it watches', async () => {
       await Promise.all(scene().ensemble.servers.map((server) => server.kill()));
-      await expect.poll(() => text('h1')).toMatch(/^Nothing is listening at /);
+      await expect.poll(() => text('h1')).toMatch(/^Nothing answers at /);
       await button('Read the Logs').waitFor();
       await status().locator('.codicon-error').waitFor();
     });

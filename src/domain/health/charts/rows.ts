@@ -1,4 +1,5 @@
 import { HOUR_MS } from '../../common/time';
+import { isPartialView } from '../monitoring/coverage';
 import { roleOf, sampleOf, type ShownRole } from '../monitoring/ensembleSample';
 import type { Reading } from '../monitoring/ensembleWindow';
 import { CHARTS, defineChart } from './charts';
@@ -55,11 +56,13 @@ export class Rows {
     }
     const values = new Float64Array((this.servers.length + 1) * CHARTS.length).fill(NaN);
     const charts = CHARTS.map(defineChart);
-    if (window) values.set(charts.map(({ total }) => total?.(window) ?? NaN));
+    if (window && !isPartialView(sample))
+      values.set(charts.map(({ total }) => total?.(window) ?? NaN));
     for (const member of sample.members) {
       const server = this.servers.indexOf(member.address);
       const answered = sampleOf(member);
-      if (server < 0 || answered === undefined) continue;
+      // A shared address has the numbers of one server now, and those of another next.
+      if (server < 0 || answered === undefined || member.isShared === true) continue;
       const since = window?.servers.get(member.address);
       const own = charts.map(({ read }) => read(answered, since) ?? NaN);
       values.set(own, (server + 1) * CHARTS.length);

@@ -2,6 +2,7 @@ import { significant } from '../../common/numbers';
 import { DAY_MS } from '../../common/time';
 import type { HistoryPoint } from '../forecast/dailyPeaks';
 import { type DateRange, type Forecast, forecastLimit } from '../forecast/forecast';
+import { isPartialView } from '../monitoring/coverage';
 import {
   type Amount,
   type Basis,
@@ -44,7 +45,7 @@ const RECENT_MS = DAY_MS / 8;
 
 /**
  * Lists an ensemble's limits, nearest first: those exceeded, those with a date, the rest by share,
- * the unknown, and those that it doesn't have.
+ * the unknown, and those that it doesn't have. Empty while a voter is unchecked.
  * @param now milliseconds since the epoch
  * @param forecasts a cache for repeated calls with the same history, since forecasts are slow
  */
@@ -70,6 +71,7 @@ export function* assessEachLimit(
   forecasts: Map<string, Forecast>,
 ): Generator<Limit> {
   const { observations, history } = input;
+  if (isPartialView(observations.samples.at(-1))) return;
   const current = completeUsage(measureUsage(observations, input.tree), history, now);
   const peak = findPeakLoad(observations, history);
   const definitions = defineLimits({ ...input, current, peak });

@@ -6,7 +6,7 @@ import { type RuleFinding, type RuleOutcome, runRules } from '../../findings/rul
 import { LIMIT_NOTICE_DAYS, LIMIT_WARNING } from '../../findings/thresholds';
 import type { ServerObservations } from '../monitoring/observations';
 import { findBusiestHost } from '../rules/server/connections';
-import { findGaps } from '../rules/server/gaps';
+import { findEnsembleGaps } from '../rules/server/gaps';
 import { findShortOfFiles } from '../rules/server/hosts';
 import { basisOf, type Limit } from './assessLimits';
 import type { LimitName } from './definitions';
@@ -43,7 +43,7 @@ function limitApproaching({
 }: LimitObservations): RuleOutcome[] {
   const subject = l10n.t('Limits');
   // A history alone must not make an unreachable ensemble pass.
-  const gaps = findGaps(observations, subject);
+  const gaps = findEnsembleGaps(observations, subject);
   // `file-descriptors` names the server.
   const isShort = findShortOfFiles(observations).length > 0;
   const open = limits.filter(({ name }) => name !== 'fileDescriptors' || !isShort);

@@ -17,7 +17,8 @@ export function computeClientRates(before: ClientSurvey, after: ClientSurvey): C
   const rates = new Map<bigint, number>();
   for (const { member, at, clients } of after.servers) {
     const earlier = before.servers.find((server) => server.member.address === member.address);
-    if (!earlier || at - earlier.at < MIN_INTERVAL_MS) continue;
+    // Two lists from a shared address may be those of two servers.
+    if (!earlier || member.isShared === true || at - earlier.at < MIN_INTERVAL_MS) continue;
     const previous = new Map(earlier.clients.map((client) => [connectionKey(client), client]));
     for (const client of clients) {
       const requests = countRequests(previous.get(connectionKey(client)), client);

@@ -88,6 +88,8 @@ export interface ServerObservations {
   readonly plannedStops?: readonly { readonly id: number; readonly at: number }[] | undefined;
   /** Whether the address is a local port, which may lead to other servers tomorrow. */
   readonly isForwardable?: boolean | undefined;
+  /** Whether every given address is a local port, so that silence may be a dead tunnel. */
+  readonly isAllLocal?: boolean | undefined;
   /** Whether we reach the servers through our own SSH tunnel or `kubectl`, which can hang too. */
   readonly isTunneled?: boolean | undefined;
 }

@@ -15,6 +15,7 @@ import {
   withTraits,
   type RuleResult,
 } from '../../findings/rule';
+import { isPartialView } from '../monitoring/coverage';
 import type { ServerObservations } from '../monitoring/observations';
 import type { ServerSample } from '../monitoring/sample';
 import {
@@ -43,7 +44,9 @@ export function checkPlan(plan: PlanInput, observations: ServerObservations): Re
       ...observations,
       facts,
       limits: definePlanLimits(plan.ensemble, facts.computed),
-      load: measureWithoutScans(observations),
+      load: isPartialView(observations.samples.at(-1))
+        ? undefined
+        : measureWithoutScans(observations),
     });
   }
   const gap = { system: 'zookeeper', subject: l10n.t('Plan'), reason: joinMessages(facts) };
@@ -66,7 +69,7 @@ const AMOUNTS = [
 /** Reports load and contents beyond what the plan was made for. */
 function planExceeded(observations: PlanObservations): RuleOutcome[] {
   const { facts, limits, load } = observations;
-  if (!load) return [findLoadGap()];
+  if (!load) return [findLoadGap(observations)];
   return AMOUNTS.flatMap(([id, metric, input]): RuleResult => {
     const { title, unit, planned, bound, remedy } = limits[id];
     const measured = load[id];

@@ -2,7 +2,7 @@ import type { HealthClaim, Report, RuleTraits } from '../../findings/finding';
 import { type Rule, type Rules, runRules, withTraits } from '../../findings/rule';
 import type { ServerObservations } from '../monitoring/observations';
 import { foldCauses } from './claims/causes';
-import { isVouchedByLeader, judgeClaims } from './claims/claims';
+import { judgeClaims } from './claims/claims';
 import { advanceEpisodes, describeEpisodes, type Episode, type Memory } from './episodes';
 import { clientsUnbalanced } from './server/clientLoad';
 import { adminServerOpen, configDiffers, membersChanged } from './server/configuration';
@@ -113,7 +113,5 @@ export function checkServers(
   );
   const causes = runRules('zookeeper', ABSENCE_CAUSES, observations).findings;
   const findings = foldCauses([...report.findings, ...causes, ...earlier]);
-  const isEssential = !isVouchedByLeader(observations, claims);
-  const notChecked = report.notChecked.map((gap) => (gap.isClaim ? { ...gap, isEssential } : gap));
-  return { findings, notChecked, claims, passed, episodes };
+  return { findings, notChecked: report.notChecked, claims, passed, episodes };
 }

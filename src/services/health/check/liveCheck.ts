@@ -16,7 +16,7 @@ import { gatewayOf } from '../../../domain/znodes/connection/addressMap';
 import { ROOT } from '../../../domain/znodes/path';
 import { parseConnectString } from '../../../zk/api/connectString';
 import { ZkError } from '../../../zk/api/errors';
-import { isForwardable } from '../../../zk/api/sharesServer';
+import { isAllLocal, isForwardable } from '../../../zk/api/sharesServer';
 import { readDetails } from '../monitor/details';
 import type { EnsembleSampler } from '../monitor/sampler';
 import type { SelfReportScope } from '../monitor/selfReports';
@@ -79,6 +79,7 @@ export class LiveCheck {
       baseline: this.baseline,
       plannedStops: this.sampler.plannedStops,
       isForwardable: isForwardable(this.sampler.route),
+      isAllLocal: isAllLocal(this.sampler.route),
       isTunneled: gatewayOf(this.sampler.route.addressMap) !== undefined,
     };
   }

@@ -8,6 +8,7 @@ import {
 } from '../../../domain/health/adoption/detectApplications';
 import { withoutLoadTests, findPeakLoad } from '../../../domain/health/limits/peakLoad';
 import type { UsageHistory } from '../../../domain/health/limits/usage';
+import { requireWholeView } from '../../../domain/health/monitoring/coverage';
 import type { ServerObservations } from '../../../domain/health/monitoring/observations';
 import {
   measureRecentActivity,
@@ -39,7 +40,7 @@ const SEARCH = { znodes: 2000, ms: 3000 };
 
 /**
  * Looks at a running ensemble, and returns the text of a plan for it. It only reads.
- * @throws UserError if the servers report no load
+ * @throws UserError if the servers report no load, or a voter is unchecked
  */
 export async function surveyEnsemble(options: SurveyOptions): Promise<string> {
   const { client, sampler, signal } = options;
@@ -53,6 +54,7 @@ export async function surveyEnsemble(options: SurveyOptions): Promise<string> {
       ),
     );
   }
+  requireWholeView(sample);
   const [config, applications, history] = await Promise.all([
     // Old and standalone servers have no member list.
     client.getConfig().catch(() => ({ data: new Uint8Array(0) })),

@@ -25,7 +25,7 @@ export interface Past extends HistoryResult {
 export interface CheckWithLimits {
   /** The check's report, with the findings about the limits. */
   readonly report: Report;
-  /** Nearest first. Empty if the check had no servers. */
+  /** Nearest first. Empty if the check had no servers, or a voter is unchecked. */
   readonly limits: readonly Limit[];
   /** Undefined if the check had no servers. */
   readonly past: Past | undefined;

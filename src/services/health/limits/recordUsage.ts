@@ -1,6 +1,7 @@
 import { messageOf } from '../../../base/assert';
 import type { Logger } from '../../../base/logger';
 import { measureUsage, type ScannedTree } from '../../../domain/health/limits/usage';
+import { isPartialView } from '../../../domain/health/monitoring/coverage';
 import { isSimulated } from '../../../domain/health/monitoring/ensembleSample';
 import type { ServerObservations } from '../../../domain/health/monitoring/observations';
 import { LiveCheck } from '../check/liveCheck';
@@ -10,8 +11,8 @@ import { UsageStore } from './usageStore';
 const RECORD_INTERVAL_MS = 2 * 60_000;
 
 /**
- * Adds the current usage to today's sample, and saves the baseline for the next check. A failure is
- * only logged, since nothing waits for it.
+ * Adds the current usage to today's sample, unless a voter is unchecked, and saves the baseline for
+ * the next check. A failure is only logged, since nothing waits for it.
  */
 export async function recordUsage(
   store: UsageStore,
@@ -23,7 +24,7 @@ export async function recordUsage(
   const usage = measureUsage(observations, tree?.sawEverything ? tree : undefined);
   if (usage.znodes === undefined || isSimulated(observations.samples.at(-1))) return;
   try {
-    await store.addSample(usage, Date.now());
+    if (!isPartialView(observations.samples.at(-1))) await store.addSample(usage, Date.now());
     if (observations.baseline) await store.saveBaseline(observations.baseline);
   } catch (error) {
     log.warn(`The daily usage sample could not be saved: ${messageOf(error)}`);

@@ -6,6 +6,7 @@ import {
   type ClientSurvey,
   connectionKey,
 } from '../../../domain/health/monitoring/clientSurvey';
+import { requireWholeView } from '../../../domain/health/monitoring/coverage';
 import { modelEnsemble, presenceOf } from '../../../domain/health/monitoring/ensembleModel';
 import { hasAllMembers } from '../../../domain/health/monitoring/ensembleSample';
 import { type ClientSession, knownValue } from '../../../domain/health/monitoring/observations';
@@ -115,6 +116,7 @@ function assertComplete({ sample, servers, unlisted }: ClientSurvey): void {
       l10n.t('The servers disagree about the ensemble. Run a health check first.'),
     );
   }
+  requireWholeView(sample);
   if (servers.length < 2) {
     throw new UserError(l10n.t('Rebalancing needs at least two servers that are serving clients.'));
   }

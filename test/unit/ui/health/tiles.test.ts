@@ -46,7 +46,7 @@ function readTiles(...members: MemberSample[]) {
 
 it('does not count a replaced host that is still in the connect string', () => {
   const old = { ...unreachable('old'), id: undefined, isVoter: undefined };
-  const [quorum, , , marks] = readTiles(leader, follower, notAsked('s3'), old);
+  const [quorum, , marks] = readTiles(leader, follower, notAsked('s3'), old);
   expect([quorum, marks]).toEqual(['2–3 of 3: fault tolerance unknown', 'healthy healthy unknown']);
 });
 

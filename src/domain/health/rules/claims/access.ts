@@ -2,6 +2,7 @@ import * as l10n from '../../../../base/l10n';
 import { sentences } from '../../../common/joinText';
 import type { RemedyStep } from '../../../findings/finding';
 import type { RuleFinding } from '../../../findings/rule';
+import { nameUnchecked } from '../../monitoring/coverage';
 import { zxidOf } from '../../monitoring/disagreements';
 import { type EnsembleModel, presenceOf } from '../../monitoring/ensembleModel';
 import { type MemberSample, roleOf, selfReportOf } from '../../monitoring/ensembleSample';
@@ -112,14 +113,20 @@ function obstructed(servers: readonly MemberSample[], model: EnsembleModel): Jud
     )
   )
     return inaccessible(
-      l10n.t('Some servers can’t be reached at their addresses in the member list. {0}', evidence),
+      sentences(
+        nameUnchecked(model),
+        l10n.t(
+          'Some servers can’t be reached at their addresses in the member list. {0}',
+          evidence,
+        ),
+      ),
     );
   // A server that answers needs no other address.
   return open.some(
     (one) =>
       presenceOf(one, model).sign === 'skipped' || (one.isDiscovered && one.kind !== 'answered'),
   )
-    ? inaccessible(evidence)
+    ? inaccessible(sentences(nameUnchecked(model), evidence))
     : explainFailures(open, model, evidence);
 }
 
@@ -128,9 +135,10 @@ export function findUnseen(model: EnsembleModel): Judgment | undefined {
   const { servers, unknown, voters, observers } = model;
   const own = servers.filter(({ isShared }) => isShared !== true);
   const silent = [...unknown, ...servers.filter((server) => roleOf(server) === 'connected')];
-  if (own.every((one) => unknown.includes(one)) && own.length < servers.length)
-    return inaccessible(l10n.t('The servers can be reached only through a shared address.'));
-  if (silent.length > 0) return obstructed(silent, model);
+  const isOnlyShared = own.every((one) => unknown.includes(one)) && own.length < servers.length;
+  if (silent.length > 0 && !isOnlyShared) return obstructed(silent, model);
+  const unchecked = nameUnchecked(model);
+  if (unchecked !== undefined) return inaccessible(unchecked);
   const all = voters + observers;
   return own.length < all
     ? inaccessible(l10n.t('Only {0} of {1} servers have a known address.', own.length, all))

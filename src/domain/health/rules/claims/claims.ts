@@ -2,11 +2,11 @@ import * as l10n from '../../../../base/l10n';
 import { sentences } from '../../../common/joinText';
 import type { HealthClaim } from '../../../findings/finding';
 import type { RuleOutcome } from '../../../findings/rule';
-import { modelEnsemble, narrowModel, presenceOf } from '../../monitoring/ensembleModel';
-import { type MemberSample, selfReportOf, hasContact } from '../../monitoring/ensembleSample';
+import { modelEnsemble, narrowModel } from '../../monitoring/ensembleModel';
+import { hasContact } from '../../monitoring/ensembleSample';
 import type { ServerObservations } from '../../monitoring/observations';
 import { recentSamples } from '../server/history';
-import { explainFailures, findUnseen } from './access';
+import { explainFailures } from './access';
 import { judgeAllPresent } from './allPresent';
 import { absorb } from './causes';
 import { type ClaimInput, type Judgment, unsettled } from './judgment';
@@ -50,37 +50,6 @@ export function judgeClaims(
     serving: judge('serving', l10n.t('Serving clients'), judgeServing),
     commits: judge('commits', l10n.t('Committing'), judgeCommits),
   };
-}
-
-/** Through a load balancer, only some samples reach the leader. */
-const COUNT_MS = 15_000;
-
-/**
- * Whether the given addresses serve and commit, and the leader counts every voter. The servers that
- * we can't query then leave some claims unknown, but the verdict can still be healthy.
- */
-export function isVouchedByLeader(
-  observations: ServerObservations,
-  claims: readonly HealthClaim[],
-): boolean {
-  const models = recentSamples(observations, COUNT_MS).map(modelEnsemble);
-  const model = models.at(-1);
-  const lastCounted = models.findLast(({ counted }) => counted !== undefined);
-  if (!model?.list || lastCounted?.counted !== model.voters || !findUnseen(model)) return false;
-  const isFine = (server: MemberSample): boolean => {
-    const { state, mayRun } = presenceOf(server, model);
-    return state === 'serving'
-      ? selfReportOf(server) !== undefined
-      : state === 'unknown' && server.isDiscovered === true && !mayRun;
-  };
-  return (
-    model.servers.every(isFine) &&
-    model.disagreements.length === 0 &&
-    claims.every(
-      ({ id, status, isPending }) =>
-        status === 'confirmed' || (status === 'unknown' && id !== 'commits' && !isPending),
-    )
-  );
 }
 
 function toJudgedClaim(name: Pick<HealthClaim, 'id' | 'title'>, judgment: Judgment): JudgedClaim {

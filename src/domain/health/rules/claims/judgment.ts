@@ -1,6 +1,7 @@
 import * as l10n from '../../../../base/l10n';
 import { sentences } from '../../../common/joinText';
 import type { RuleFinding } from '../../../findings/rule';
+import { askForOwnAddresses } from '../../monitoring/coverage';
 import type { EnsembleModel } from '../../monitoring/ensembleModel';
 import type { EnsembleSample } from '../../monitoring/ensembleSample';
 
@@ -60,4 +61,4 @@ export const unsettled = (
 
 /** An unknown result because some servers can't be reached. */
 export const inaccessible = (evidence: string): Judgment =>
-  unproven(evidence, l10n.t("Put each server's own address in the connect string."));
+  unproven(evidence, askForOwnAddresses());

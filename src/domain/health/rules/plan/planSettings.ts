@@ -8,6 +8,7 @@ import { sentences } from '../../../common/joinText';
 import { bytes, MIB, short, significant, valueText } from '../../../common/numbers';
 import type { RuleFinding, RuleGap, RuleOutcome, RuleResult } from '../../../findings/rule';
 import { type EnsembleActivity, estimateFsyncMs } from '../../monitoring/activity';
+import { describeUnchecked } from '../../monitoring/coverage';
 import { modelEnsemble } from '../../monitoring/ensembleModel';
 import { hasAllMembers } from '../../monitoring/ensembleSample';
 import type { ServerDetails, ServerObservations } from '../../monitoring/observations';
@@ -24,9 +25,10 @@ export interface PlanObservations extends ServerObservations {
 }
 
 /** What a rule reports while `load` is undefined. */
-export const findLoadGap = (): RuleGap => ({
+export const findLoadGap = ({ samples }: PlanObservations): RuleGap => ({
   subject: l10n.t('Load'),
-  reason: l10n.t('The servers have not been watched long enough.'),
+  reason:
+    describeUnchecked(samples.at(-1)) ?? l10n.t('The servers have not been watched long enough.'),
 });
 
 /** A value that is not as planned. */
@@ -262,7 +264,7 @@ function compareFsync({ limits, load }: PlanObservations): Difference[] {
 /** Judges the goals for write time and utilization. Both vary too much in less than a minute. */
 function judgeGoals(observations: PlanObservations): RuleOutcome[] {
   const { limits, load } = observations;
-  if (!load) return [findLoadGap()];
+  if (!load) return [findLoadGap(observations)];
   const goals = [
     [limits.writeTime, (load.writeMs ?? 0) / 1000, 'writeTime', 'writes'],
     [limits.requests, (load.reads ?? 0) + load.pings + load.writes, 'reads', 'packetsReceived'],

@@ -9,7 +9,7 @@ import { clientHost, servingMembers } from '../../monitoring/clientSurvey';
 import { memberAt, type MemberSample, roleOf, sampleOf } from '../../monitoring/ensembleSample';
 import { type ServerObservations, knownValue } from '../../monitoring/observations';
 import { memberAddresses, nameServers } from '../../monitoring/serverNames';
-import { findGaps } from './gaps';
+import { findEnsembleGaps } from './gaps';
 
 /** Clients that choose servers at random stay within this many standard deviations. */
 const NOISE_DEVIATIONS = 4;
@@ -34,7 +34,7 @@ export function clientsUnbalanced(observations: ServerObservations): RuleResult 
   const sample = observations.samples.at(-1);
   const serving = sample ? servingMembers(sample) : [];
   const subject = l10n.t('Balance of clients');
-  const gaps = findGaps(observations, subject);
+  const gaps = findEnsembleGaps(observations, subject);
   if (gaps.length > 0) return gaps;
   if (serving.length === 0 || serving.some((member) => Number.isNaN(connectionsOf(member)))) {
     const reason = l10n.t('The servers did not report their connections.');

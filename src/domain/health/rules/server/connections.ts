@@ -12,7 +12,7 @@ import { type MemberSample, hasContact } from '../../monitoring/ensembleSample';
 import { type ServerObservations, knownValue } from '../../monitoring/observations';
 import type { ServerSample } from '../../monitoring/sample';
 import { memberAddresses, nameServers } from '../../monitoring/serverNames';
-import { counterObstacle, detailObstacle, findGaps, numericSetting } from './gaps';
+import { counterObstacle, detailObstacle, findEnsembleGaps, numericSetting } from './gaps';
 import {
   answeringMembers,
   currentMembers,
@@ -51,7 +51,7 @@ export function connectionLimit(observations: ServerObservations): RuleOutcome[]
         describeExcess(busiest) ??
         rejection ??
         describeBlindSpot(observations));
-  const gaps = findGaps(observations, l10n.t('Connection limit'), (member) => {
+  const gaps = findEnsembleGaps(observations, l10n.t('Connection limit'), (member) => {
     // Keeper has no limit per address.
     if (member.sample.isKeeper === true) return undefined;
     const own = details.get(member.address);

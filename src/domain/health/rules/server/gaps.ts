@@ -1,6 +1,7 @@
 import * as l10n from '../../../../base/l10n';
 import { groupBy } from '../../../common/groupBy';
 import type { RuleGap } from '../../../findings/rule';
+import { describeUnchecked } from '../../monitoring/coverage';
 import { type ServerRefusal, hasContact } from '../../monitoring/ensembleSample';
 import {
   type ServerDetails,
@@ -38,6 +39,17 @@ export function findGaps(
     setting: group[0].obstacle.setting,
     servers: memberAddresses(group.map(({ member }) => member)),
   }));
+}
+
+/** Like `findGaps`, for a rule that adds up or compares the numbers of all servers. */
+export function findEnsembleGaps(
+  observations: ServerObservations,
+  subject: string,
+  findObstacle?: (member: Answered) => GapReason | undefined,
+): RuleGap[] {
+  const reason = describeUnchecked(observations.samples.at(-1));
+  const gaps = findGaps(observations, subject, findObstacle);
+  return gaps.length > 0 || reason === undefined ? gaps : [{ subject, reason }];
 }
 
 /** Explains why a server doesn't report a metric. Undefined if it does. */

@@ -134,6 +134,33 @@ function describeHung(
   };
 }
 
+/** Any other failure, such as a rejected certificate, is an answer of some kind. */
+const SILENT_SIGNS = ['closedPort', 'hangUp', 'timeout', 'connectTimeout'];
+
+/** Reports that no server responds. At local ports, a dead tunnel looks the same as dead servers. */
+function describeSilence(
+  sample: EnsembleSample,
+  observations: ServerObservations,
+): RuleOutcome | undefined {
+  const outage = describeClosedPorts(sample) ?? describeHung(sample, observations);
+  const given = sample.members.filter(({ isDiscovered }) => !isDiscovered);
+  if (observations.isAllLocal !== true || given.length === 0) return outage;
+  const silence = trailingSamples(observations.samples, (past) =>
+    given.every((one) => SILENT_SIGNS.includes(presenceOf(one, past).sign) && !hasContact(past)),
+  );
+  if (!outage && silence.length < SUSTAINED_SAMPLES) return undefined;
+  return {
+    severity: 'error',
+    title: l10n.t('Nothing answers at {0}', listAddresses(given)),
+    shortTitle: l10n.t('No answer'),
+    evidence: sentences(listReasons(given, modelEnsemble(sample))),
+    remedy: [l10n.t('Check the tunnel or containers, then the servers.')],
+    servers: memberAddresses(given),
+    claim: undefined,
+    tile: 'quorum',
+  };
+}
+
 /** Whether the leader was lost moments ago, with enough voters running to elect another. */
 export function isElecting(samples: readonly EnsembleSample[]): boolean {
   const leaderless = trailingSamples(samples, (sample) => !modelEnsemble(sample).hasQuorum);
@@ -155,8 +182,7 @@ export function quorumLost(observations: ServerObservations): RuleResult {
   const sample = samples.at(-1);
   if (!sample || !hasContact(sample))
     return (
-      (sample && (describeClosedPorts(sample) ?? describeHung(sample, observations))) ??
-      findGaps(observations, l10n.t('Quorum'))
+      (sample && describeSilence(sample, observations)) ?? findGaps(observations, l10n.t('Quorum'))
     );
   const quorum = modelEnsemble(sample);
   if (quorum.hasQuorum || isElecting(samples)) return [];

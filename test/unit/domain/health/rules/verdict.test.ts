@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { describeVerdict } from '../../../../../src/domain/findings/answer';
-import { enforceAdvice, verdictOf } from '../../../../../src/domain/findings/report';
+import { chooseNextStep, describeVerdict } from '../../../../../src/domain/findings/answer';
+import { verdictOf } from '../../../../../src/domain/findings/report';
 import type { MemberSample } from '../../../../../src/domain/health/monitoring/ensembleSample';
 import { checkServers } from '../../../../../src/domain/health/rules/serverRules';
 import { electing, failingWith } from '../monitoring/samples';
@@ -70,6 +70,30 @@ it.each([
   expect(verdictOf(checkServers({ ...watch(timeline), isTunneled }))).toBe(verdict);
 });
 
+describe('at local ports', () => {
+  const checkLocal = (timeline: string) => checkServers({ ...watch(timeline), isAllLocal: true });
+
+  it.each(['xxx', 'ttt ttt ttt', 'hhh hhh hhh', 'xht xht xht'])(
+    'has one answer for %s',
+    (timeline) => {
+      const report = checkLocal(timeline);
+      expect([
+        verdictOf(report),
+        describeVerdict(report),
+        chooseNextStep(report, { text: 'Logs' })?.text,
+      ]).toEqual([
+        'error',
+        'Nothing answers at s1, s2, s3',
+        'Check the tunnel or containers, then the servers.',
+      ]);
+    },
+  );
+
+  it.each(['... ... hhh', '... ... ttt'])('waits after one lost sample (%s)', (timeline) => {
+    expect(verdictOf(checkLocal(timeline))).toBe('unknown');
+  });
+});
+
 describe('with only the leader within reach', () => {
   const values = { synced_followers: 2 };
   const checkLeader = (leader: Change, isDiscovered = true) =>
@@ -81,10 +105,10 @@ describe('with only the leader within reach', () => {
       ),
     );
 
-  it('is healthy if it counts every voter, except with --strict', () => {
+  it('is unknown even if it counts every voter, and names the others', () => {
     const report = checkLeader({ values });
-    expect([report, enforceAdvice(report)].map(verdictOf)).toEqual(['healthy', 'unknown']);
-    expect(describeVerdict(report)).toContain('some servers were not checked');
+    expect(verdictOf(report)).toBe('unknown');
+    expect(describeVerdict(report)).toContain('Servers 2, 3 could not be checked.');
   });
 
   it.each<[string, string, Change, boolean]>([

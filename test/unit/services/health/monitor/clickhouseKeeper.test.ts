@@ -69,7 +69,10 @@ describe('ClickHouse Keeper', () => {
     const { findings, notChecked, passed } = await runCheck({ sampler, durationMs: 200 });
     expect(findings).toEqual([]);
     expect(passed.map(({ rule }) => rule)).toEqual(
-      expect.arrayContaining(['quorum-lost', 'connection-limit', 'zxid-rollover']),
+      expect.arrayContaining(['quorum-lost', 'zxid-rollover']),
+    );
+    expect(notChecked.find(({ rule }) => rule === 'connection-limit')?.reason).toMatch(
+      /^Server 1 could not be checked/,
     );
     const unreported = notChecked.filter(({ reason }) => reason.startsWith('ClickHouse Keeper'));
     expect(unreported.map(({ rule }) => rule).join()).toBe(

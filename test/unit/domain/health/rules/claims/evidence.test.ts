@@ -91,7 +91,7 @@ describe('"One ensemble"', () => {
     [
       'a leader without an address',
       whole,
-      `unknown: Only 2 of 3 servers have a known address. ${USE_ADDRESSES}`,
+      `unknown: Server 1 could not be checked. ${USE_ADDRESSES}`,
       { asked: [2, 3] },
     ],
     [
@@ -180,7 +180,7 @@ describe('"All members present"', () => {
     [
       'a voter that nobody counts',
       whole,
-      `unknown: Only 2 of 3 servers have a known address. ${USE_ADDRESSES}`,
+      `unknown: Server 3 could not be checked. ${USE_ADDRESSES}`,
       { asked: [1, 2] },
     ],
     ['a voter without a role', only(2, { sample: { role: undefined } }), TOO_SOON],
@@ -301,12 +301,12 @@ describe('"Same data"', () => {
     [
       'a server that we may not ask',
       only(2, { member: notAsked('s2') }),
-      `unknown: not asked. ${USE_ADDRESSES}`,
+      `unknown: Server 2 could not be checked. not asked. ${USE_ADDRESSES}`,
     ],
     [
       'a discovered address that is silent',
       only(2, { member: silent, address: { isDiscovered: true } }),
-      `unknown: Some servers can’t be reached at their addresses in the member list. Silent. ${USE_ADDRESSES}`,
+      `unknown: Server 2 could not be checked. Some servers can’t be reached at their addresses in the member list. Silent. ${USE_ADDRESSES}`,
     ],
     [
       'a server that takes no more connections',
@@ -316,7 +316,7 @@ describe('"Same data"', () => {
     [
       'a shared address with another count',
       only(2, { sample: { znodesAtZxid: 9 }, address: { isShared: true } }),
-      `unknown: Only 2 of 3 servers have a known address. ${USE_ADDRESSES}`,
+      `unknown: Server 2 could not be checked through a shared address. ${USE_ADDRESSES}`,
     ],
     ['a follower without a count', only(2, { sample: { znodesAtZxid: undefined } }), TOO_SOON],
     ['a leader without a count', only(1, { sample: { znodesAtZxid: undefined } }), TOO_SOON],
@@ -443,7 +443,7 @@ describe('"Serving clients"', () => {
     [
       'a server that we may not ask',
       only(2, { member: notAsked('s2') }),
-      `unknown: not asked. ${USE_ADDRESSES}`,
+      `unknown: Server 2 could not be checked. not asked. ${USE_ADDRESSES}`,
     ],
     [
       'two faults',
@@ -466,7 +466,7 @@ describe('"Serving clients"', () => {
     [
       'a certificate without a discovered name',
       only(2, discovered(untrusted)),
-      `unknown: Untrusted. ${USE_ADDRESSES}`,
+      `unknown: Server 2 could not be checked. Untrusted. ${USE_ADDRESSES}`,
     ],
     [
       'a certificate without a discovered name that another has',
