@@ -54,9 +54,16 @@ export async function parseCommandLine(argv: readonly string[]): Promise<Invocat
     const readValues = addCommand(parser, command);
     const words = sortOptionWords(named, command);
     if (words.options.includes('--help')) parser.help();
-    const operands = await arrangeArguments(command, named, words, formatUsage(parser));
+    const operands = await arrangeArguments(
+      command,
+      named,
+      words,
+      formatUsage(parser),
+      parseCommandLine,
+    );
     parser.parse([...words.options, '--', ...operands], { from: 'user' });
     const [args, values] = readValues();
+    command.check?.(args as never, values);
     return { command, run: () => command.run(args as never, values, readHelp) };
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;

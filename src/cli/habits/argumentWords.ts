@@ -4,13 +4,14 @@ import { sentences } from '../../domain/common/joinText';
 import { type CommandSpec, findDefaultConnection, UsageError } from '../shared/command';
 import { formatCommandLine } from '../shared/commandLine';
 import type { NamedCommand } from './commandWords';
-import { ADDRESS, EXTRA_ARGUMENT_HABITS, lookUpHabits } from './habitTable';
+import { ADDRESS, EXTRA_ARGUMENT_HABITS, FILE_HABITS, lookUpHabits } from './habitTable';
 import type { SortedWords } from './optionWords';
 
 /**
  * Returns a command's arguments, with the connection in its position, wherever it came from.
  * Arguments that stand for an option move to `words.options`.
  * @param usage the command's usage line, for errors
+ * @param parse parses a whole command line, so that only a valid correction is printed
  * @throws UsageError if the connection is missing or misplaced, or the arguments don't fit
  */
 export async function arrangeArguments(
@@ -18,6 +19,7 @@ export async function arrangeArguments(
   { entry, synonym }: NamedCommand,
   words: SortedWords,
   usage: string,
+  parse: (argv: readonly string[]) => Promise<unknown>,
 ): Promise<string[]> {
   const { operands, options, servers } = words;
   const index = spec.arguments.findIndex(({ name }) => name === 'connection');
@@ -28,6 +30,15 @@ export async function arrangeArguments(
   const isRequired = index >= 0 && !spec.arguments[index]?.optional;
   if (isRequired && (await isMisplaced(spec, args, index)))
     throw new UsageError(l10n.t('The arguments are in the wrong order. Usage: {0}', usage));
+  if (isRequired && !fallback && (await startsWithFile(args.slice(index)))) {
+    const [habit] = lookUpHabits(FILE_HABITS, entry.name);
+    throw new UsageError(
+      sentences(
+        l10n.t('A local path is not a connection.'),
+        habit?.advice ?? sentences(l10n.t('Usage:'), usage),
+      ),
+    );
+  }
   if (isRequired && (args[index]?.startsWith('/') ?? index === args.length)) {
     throw new UsageError(
       l10n.t(
@@ -39,10 +50,15 @@ export async function arrangeArguments(
   const readSuffix = async (): Promise<string[]> => {
     if (index < 0 || fallback) return args;
     const before = args.slice(0, index);
-    const format = (rest: readonly string[]): string => {
+    const format = async (rest: readonly string[]): Promise<string> => {
       const all = [...before, ...rest];
       const end = all.some((word) => /^-./.test(word)) ? ['--'] : [];
-      return formatCommandLine([entry.name, ...options, ...end, ...all]);
+      const argv = [...entry.name.split(' '), ...options, ...end, ...all];
+      await parse(argv).catch((error: unknown) => {
+        if (!(error instanceof UsageError)) throw error;
+        throw new UsageError(l10n.t('Missing <{0}>. Usage: {1}', 'path', usage));
+      });
+      return formatCommandLine(argv);
     };
     const { readAddress } = await import('../shared/address');
     const specs = spec.arguments.slice(index + 1);
@@ -68,6 +84,15 @@ async function isConnection(word: string | undefined): Promise<boolean> {
   if (ADDRESS.test(word)) return true;
   const { findSavedConnection } = await import('../shared/savedConnections');
   return (await findSavedConnection(word)) !== undefined;
+}
+
+/** Whether a local file stands in the place of the connection, as in `cp a.json host /a`. */
+async function startsWithFile([first = '', second, third]: readonly string[]): Promise<boolean> {
+  // A host or a znode can have the name of a file, so the real connection and its path must follow.
+  const isFile =
+    /^\.\.?[\\/]/.test(first) ||
+    (third?.startsWith('/') === true && existsSync(first) && (await isConnection(second)));
+  return isFile && !(await isConnection(first));
 }
 
 /** Whether the connection stands in the place of a file or a path, as in `import host /a file`. */

@@ -248,6 +248,12 @@ export const EXTRA_ARGUMENT_HABITS: Readonly<Record<string, OptionHabit>> = {
   replace: use('zkw replace C <path> --text <text> <replacement>'),
 };
 
+/** What a local file in the place of the connection can mean, by command. */
+export const FILE_HABITS: Readonly<Record<string, HabitAdvice>> = {
+  'cp mv set': use('zkw set C <path> --file <file>', 'zkw import <file> C <path>'),
+  create: use('zkw create C <path> --file <file>'),
+};
+
 /** Returns the entries of a habit table whose key lists one of the words, in the table's order. */
 export const lookUpHabits = <T>(table: Readonly<Record<string, T>>, ...words: string[]): T[] =>
   Object.entries(table).flatMap(([key, habit]) =>

@@ -7,6 +7,7 @@ import type {
 } from '../../domain/operations/rollout/progress';
 import { describeStep } from '../../domain/rollout/steps';
 import type { RolloutDriver } from '../../services/operations/rollout/driver';
+import { formatCommandLine } from '../shared/commandLine';
 import type { Ensemble } from '../shared/ensemble';
 import { formatName, formatTable, printError, singleLine } from '../shared/output';
 
@@ -89,6 +90,9 @@ export function formatFollowUp(
   { text, connectString }: RolloutFollowUp,
   { name }: Ensemble,
 ): string {
-  const command = l10n.t('To even out the clients, run: {0}', `zkw rebalance ${name}`);
+  const command = l10n.t(
+    'To even out the clients, run: {0}',
+    formatCommandLine(['rebalance', name]),
+  );
   return `\n${singleLine(text)}\n${singleLine(connectString ?? command)}\n`;
 }

@@ -51,14 +51,15 @@ export async function requirePort(word: string): Promise<void> {
  * Returns the arguments from a typed address on, with its suffix split off if that is the path.
  * @param specs the definitions of the arguments after the address
  * @param options the names of the options that were given
- * @param format returns the whole command line, with other words in place of `words`
+ * @param format returns the whole command line, with other words in place of `words`. It rejects
+ *   with a `UsageError` if that line would not parse either
  * @throws UsageError if a required path is missing, or the words have two readings
  */
 export async function readAddress(
   words: readonly string[],
   specs: readonly ArgumentSpec[],
   options: readonly string[],
-  format: (words: readonly string[]) => string,
+  format: (words: readonly string[]) => Promise<string>,
 ): Promise<readonly string[]> {
   const [address, ...rest] = words;
   const [path, next] = specs;
@@ -86,7 +87,7 @@ export async function readAddress(
   }
   if (corrected.every((word, index) => word === words[index])) return words;
   throw new UsageError(
-    l10n.t('Missing <path>, which is a separate argument here: {0}', format(corrected)),
+    l10n.t('Missing <path>, which is a separate argument here: {0}', await format(corrected)),
   );
 }
 

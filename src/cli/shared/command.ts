@@ -120,6 +120,8 @@ export interface CommandSpec<
   readonly examples: Readonly<Record<string, string>>;
   /** The exit code after an error, if `EXIT.failed` would be mistaken for an answer. */
   readonly errorCode?: ExitCode;
+  /** Throws `UsageError` for arguments that no single `parse` can judge. It is part of parsing. */
+  check?(args: ArgumentValues<Arguments>, values: OptionValues<Options>): unknown;
   /**
    * Throws `UsageError`, `UserError` or `ZkError` for an expected failure.
    * @param readHelp returns the help of a command, or the general help

@@ -4,7 +4,8 @@ import { printError } from './output';
 /**
  * Prints the last line of every preview, so that nobody takes it for the real thing. It goes to
  * stderr, also with `--json`.
- * @param nextStep a lowercase phrase that says how to go on, or undefined if there is nothing to do
+ * @param nextStep a lowercase phrase that says how to go on or why not to, or undefined if there is
+ *   nothing to do
  */
 export function endPreview(nextStep: string | undefined): void {
   printError(l10n.t('nothing was changed; {0}', nextStep ?? l10n.t('there is nothing to do')));

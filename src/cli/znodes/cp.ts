@@ -39,12 +39,9 @@ export const command = defineCommand({
     'zkw cp dev /app /app-backup': l10n.t('Copy a subtree'),
     'zkw cp zk1:2181 /app dev /app --overwrite': l10n.t('Copy it to another ensemble'),
   },
+  check: ({ target }) => parseTarget(target),
   async run({ connection, path: source, target: rest }, values) {
-    const [targetText, otherConnection, extra] = rest.toReversed();
-    if (targetText === undefined || extra !== undefined) {
-      throw new UsageError(l10n.t('the target is a path, or a connection and a path'));
-    }
-    const target = parsePathArgument(targetText);
+    const { target, otherConnection } = parseTarget(rest);
     const origin = await resolveEnsemble(connection, values);
     const ensemble =
       otherConnection === undefined ? origin : await resolveEnsemble(otherConnection, values);
@@ -66,6 +63,14 @@ export const command = defineCommand({
     );
   },
 });
+
+function parseTarget(words: readonly string[]) {
+  const [path, otherConnection, extra] = words.toReversed();
+  if (path === undefined || otherConnection?.startsWith('/') || extra !== undefined) {
+    throw new UsageError(l10n.t('the target is a path, or a connection and a path'));
+  }
+  return { target: parsePathArgument(path), otherConnection };
+}
 
 const addressOf = ({ connectString, route }: Ensemble): string | undefined =>
   canonicalAddress({ connectString, ...route });

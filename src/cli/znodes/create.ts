@@ -80,6 +80,7 @@ export const command = defineCommand({
     ),
     'zkw create -s dev /queue/job- --file job.json': l10n.t('Add a file to a queue'),
   },
+  check: ({ path }, { sequential }) => splitPath(path, sequential),
   async run({ connection, path, value }, values) {
     const existing = parseExisting(values);
     const hasValue = (value ?? values.file) !== undefined || values.null;

@@ -33,6 +33,7 @@ export const command = defineCommand({
       variadic: true,
       complete: 'znode',
       help: l10n.t('znode paths, or - to read one per line; patterns are not expanded'),
+      parse: (text: string) => (text === '-' ? text : parsePathArgument(text)),
     },
   ],
   options: {

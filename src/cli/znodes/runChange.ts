@@ -172,7 +172,13 @@ export async function runChange(plan: ChangePlan, context: ChangeContext): Promi
   return report;
 }
 
+/** A guard's objection comes last. Only a real run names the flag that overrules it. */
 function endDryRun(review: Review, context: ChangeContext): void {
+  const [worst, ...others] = describeHazards(review.hazards);
+  if (worst !== undefined) {
+    for (const line of others) printError(line);
+    return endPreview(l10n.t('this change is risky. {0}', worst));
+  }
   const flags = [...findMissingFlags(review, context).split(' '), ...(context.neededFlags ?? [])];
   const isBlocked = review.changes.refused.length > 0 || reported.failure !== undefined;
   if (review.count > 0) endPreview(describeRealRun([...new Set(flags)].join(' ').trim()));
@@ -354,12 +360,13 @@ export function printReview(review: Review, context: ChangeContext): void {
   const isUndoLimited =
     review.undo !== 'full' || review.undoLimits.size + review.hazards.length > 0;
   const lines = [
-    ...describeHazards(review.hazards),
+    // A preview ends with its hazards.
+    ...(context.values['dry-run'] ? [] : describeHazards(review.hazards)),
     ...describeReview(review),
     ...(isUndoLimited && !skipsUndo(context) && review.count > 0 ? describeUndo(review) : []),
   ];
   // A change without warnings stays silent, as scripts expect.
-  if (lines.length > 0) lines.unshift(...describeAclOutcome(review));
+  if (lines.length + review.hazards.length > 0) lines.unshift(...describeAclOutcome(review));
   // Whoever passes --no-undo knows, but a connection's setting is easy to forget.
   if (skipsUndo(context) && !context.values['no-undo'] && review.count > 0) {
     lines.push(...describeUndo({ ...review, undo: 'off' }));

@@ -80,7 +80,8 @@ describe("Dubbo's guard", { timeout: SCENARIO_MS }, () => {
     const preview = await follow(recipe);
     for (const name of ['config', 'mapping', 'metadata', 'shop.Retired'])
       expect(preview).toContain(`/dubbo/${name}/`);
-    expect(preview).toMatch(/Dubbo[^]*--force[^]*exit 0/);
+    expect(preview).toMatch(/risky\. If Dubbo.*\nexit 0/);
+    expect(preview).not.toContain('--force');
     const real = recipe.replace(' --dry-run', '');
     const select = (name: string) => follow(real.replace(' |', ` --name '${name}' |`));
     expect(await follow(real)).toMatch(/Dubbo[^]*--force[^]*exit 2/);

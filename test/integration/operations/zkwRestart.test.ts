@@ -25,7 +25,7 @@ test('previews on protected connections, but acts on none without its flag', asy
   const gate = await zkw(['restart', 'prod', '2', '--json']);
   expect([gate.code, JSON.parse(gate.stdout)]).toMatchObject([
     0,
-    { verdict: 'safe', steps: [{ action: 'restart', id: 2 }] },
+    { verdict: 'safe', explanation: [], steps: [{ action: 'restart', id: 2 }] },
   ]);
   expect((await zkw(act)).stderr).toContain('prod is read-only');
   saveConnections([{ id: 'prod', connectString, readOnly: false, production: true }]);

@@ -5,6 +5,7 @@ import { queryLocalStatus } from '../../../src/services/capacity/local/serverSta
 import { STEADY_SERVERS } from '../../integration/operations/balanceSupport';
 import { startRunCommand } from '../../integration/rolloutSupport';
 import { zkw } from '../../integration/zkwProcess';
+import { startCrowd } from '../../tools/crowd/crowd';
 import { isLong } from '../../tools/long';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import { accessibilityProblems } from '../support/accessibility';
@@ -107,6 +108,22 @@ export const rollout = (scene: () => Pick<Scene, 'workbench'>) =>
     });
 
     if (!isLong) return;
+
+    it('warns before a restart that leaves the clients no room', async () => {
+      const extraConfig = (id: number) => ({ syncLimit: 40, maxClientCnxns: id === 3 ? 0 : 10 });
+      const ensemble = await startEnsemble(3, { extraConfig });
+      onTestFinished(() => ensemble.stop());
+      const crowd = await startCrowd('kazoo', ensemble.servers[2]?.connectString ?? '', 30);
+      onTestFinished(() => crowd.stop());
+      await workbench.setExtraConnections([{ ...local(ensemble), id: 'full', name: 'Full' }]);
+      await connect(workbench, 'Full');
+      await workbench.contextMenu(workbench.row('Full'), 'Manage Servers', 'Rolling Restart…');
+      await workbench.quickInput.pick('Guide Me…');
+      await workbench.modal.getByRole('button', { name: 'Restart', exact: true }).waitFor();
+      await workbench.screenshot('rollout-no-room');
+      await confirm(/server 3 restarts, maxClientCnxns allows only 20 of the 3\d/, 'Cancel');
+      await disconnect(workbench, 'Full');
+    });
 
     it('guides through a restart of real servers, stops at a failure, and continues', async () => {
       const ensemble = await startEnsemble(3, STEADY_SERVERS);

@@ -3,6 +3,7 @@ import { readCommandWords } from '../../../src/cli/habits/commandWords';
 import {
   COMMAND_HABITS,
   EXTRA_ARGUMENT_HABITS,
+  FILE_HABITS,
   OPTION_HABITS,
 } from '../../../src/cli/habits/habitTable';
 import { parseCommandLine } from '../../../src/cli/parser';
@@ -161,4 +162,23 @@ it.each([
   ['find h /a/ --name x', 'not a valid znode path'],
 ])('answers zkw %s with %s', async (line, advice) => {
   await expect(read(line)).rejects.toThrow(advice);
+});
+
+const PLACEHOLDERS: Readonly<Record<string, string>> = { '<path>': '/a', '<target>': '/b' };
+
+it('recommends only command lines that parse', async () => {
+  const lines = [
+    COMMAND_HABITS,
+    EXTRA_ARGUMENT_HABITS,
+    FILE_HABITS,
+    ...Object.values(OPTION_HABITS),
+  ]
+    .flatMap((table) => Object.values<object>(table))
+    .flatMap((habit) => ('advice' in habit ? String(habit.advice).split(/"| \| | && /) : []))
+    // Without a placeholder, the advice only names a command.
+    .filter((text) => /^zkw .*</.test(text))
+    .map((text) => text.replace(/<.*?>/g, (name) => PLACEHOLDERS[name] ?? '1'));
+  expect(lines.length).toBeGreaterThan(40);
+  for (const line of lines)
+    await expect(read(line.slice('zkw '.length)), line).resolves.toBeDefined();
 });
