@@ -98,11 +98,13 @@ export const CASES: readonly (readonly [string, string, number, (x: number) => S
   ['Unreachable', '', 1, (x) => () => (x ? { state: 'down' } : {})],
   ['NoLeader', '', 1, (x) => () => (x ? { state: 'outside' } : {})],
   ['TwoLeaders', 's1 s3', 1, (x) => (_, id) => (x && id === 1 ? { state: 'leader' } : {})],
-  // `x` servers rejoined without restarting.
+  // `x` servers rejoined twice without restarting.
   [
     'Election',
     '',
     4,
-    (x) => (t, id) => ({ values: { uptime: 100 * t, unavailable_time_count: id <= x ? 2 : 1 } }),
+    (x) => (t, id) => ({
+      values: { uptime: 100 * t, unavailable_time_count: t < END - 60 ? 1 : id <= x ? 3 : 2 },
+    }),
   ],
 ];

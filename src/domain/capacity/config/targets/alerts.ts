@@ -1,6 +1,7 @@
 import { type Unit, valueText } from '../../../common/numbers';
 import {
   EVENT_MS,
+  REPEATED_ELECTIONS,
   LIMIT_WARNING,
   MASS_EXPIRY,
   OVERLOAD,
@@ -222,9 +223,9 @@ function listQuorumAlerts(voters: number, observers: number): Alert[] {
     },
     {
       id: 'Election',
-      title: 'There was an election, although no server restarted',
+      title: 'There were repeated elections, although no server restarted',
       // An election resets the uptime, but the count of joins lasts as long as the process.
-      query: `count(uptime{} < ${EVENT_MS} and unavailable_time_count{} > 1)`,
+      query: `count(uptime{} < ${EVENT_MS} and unavailable_time_count{} - min_over_time(unavailable_time_count{}[${EVENT_MS / 60_000}m]) >= ${REPEATED_ELECTIONS})`,
       fires: ['>=', voters + observers],
       duration: '0m',
       rule: 'recently-started',
