@@ -6,7 +6,6 @@ import { createServer } from 'node:tls';
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger';
 import { ROOT } from '../../../src/domain/znodes/path';
-import { LiveCheck } from '../../../src/services/health/check/liveCheck';
 import { runCheck } from '../../../src/services/health/check/runCheck';
 import { EnsembleSampler } from '../../../src/services/health/monitor/sampler';
 import type { TlsOptions } from '../../../src/zk/api/clientOptions';
@@ -89,18 +88,16 @@ describe('TLS', () => {
     expect(details?.certificateExpiry).toBe(Date.parse(validTo));
   });
 
-  test('reports a server that stalls the handshake as paused', async () => {
+  test('takes a stalled handshake for a timeout, as from a paused server', async () => {
     const sampler = await createSampler();
     await sampler.sampleNow();
     server.freeze();
     try {
       await sampler.sampleNow();
-      await sampler.sampleNow();
     } finally {
       server.resume();
     }
-    const { findings } = LiveCheck.of(sampler).report;
-    expect(findings.map(({ rule }) => rule)).toContain('server-paused');
+    expect(sampler.latest?.sample.members).toMatchObject([{ failure: 'timeout' }]);
   });
 
   test('reads a PEM file that was saved as UTF-16', async () => {

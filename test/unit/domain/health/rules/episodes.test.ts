@@ -8,8 +8,10 @@ import {
 import { verdictOf } from '../../../../../src/domain/findings/report';
 import { formatSummary } from '../../../../../src/domain/findings/reportText';
 import { checkServers } from '../../../../../src/domain/health/rules/serverRules';
+import { effort } from '../../../../tools/long';
 import { electing, failingWith } from '../monitoring/samples';
 import { type Change, check, failed, observe } from './claims/ensembles';
+import { findingsOf, observeThree } from './observations';
 
 const STATES: Record<string, (address: string, at: number) => Change> = {
   x: (address) => ({ member: failingWith(address, 'closedPort') }),
@@ -93,7 +95,7 @@ describe('a generated timeline', () => {
         expect(report.claims?.filter(({ status }) => status !== 'confirmed')).toEqual([]);
         expect(chooseNextStep(report)).toBeUndefined();
       }),
-      { numRuns: 60 },
+      { numRuns: effort(20, 100) },
     );
   });
 
@@ -107,7 +109,7 @@ describe('a generated timeline', () => {
         ]);
         expect(after).toEqual(alone);
       }),
-      { numRuns: 40 },
+      { numRuns: effort(20, 100) },
     );
   });
 });
@@ -133,4 +135,32 @@ it('prints the past below a present that is unknown', () => {
   expect(
     formatSummary('zk', watch(`${CALM}${OVERLOAD}${CALM}ccc`, { isForwardable: false })),
   ).toMatch(/^zk: health unknown.*\nWarning: Earlier .*Requests queue up/s);
+});
+
+it.each([
+  [false, 1],
+  [true, 0],
+])(
+  'takes a lone server’s silence for a pause, except through a tunnel (%s)',
+  (isForwardable, count) => {
+    const seen = observeThree(6, (index) =>
+      index === 2 || index === 3
+        ? failingWith('s1', 'timeout')
+        : { role: 'standalone', values: { cnt_jvm_pause_time_ms: 0 } },
+    );
+    const samples = seen.samples.map(({ at, members }) => ({ at, members: members.slice(0, 1) }));
+    expect(findingsOf('server-paused', { ...seen, samples, isForwardable })).toHaveLength(count);
+  },
+);
+
+it('does not blame a death on rejections that had stopped', () => {
+  const seen = observeThree(14, (index, id) =>
+    id === 1 && index > 9
+      ? failingWith('s1', 'closedPort')
+      : { values: { connection_rejected: Math.min(index, 1) } },
+  );
+  expect(problemsOfReport(checkServers(seen)).map(({ rule }) => rule)).toEqual([
+    'quorum-at-risk',
+    'connection-limit',
+  ]);
 });

@@ -48,12 +48,12 @@ describe('an ensemble that works again', () => {
     ['two stops', '.x. ... '.repeat(2)],
     ['a rolling restart', 'x.. x.. e.. ... .x. .x. .e. ... hhx eex eex ..e '],
     ['two elections with a gap in our network between them', `eee ${'ccc '.repeat(9)}eee `],
-  ])('reports neither after %s', (_, timeline) => {
+  ])('reports no crashes after %s', (_, timeline) => {
     expect(titlesAfter(timeline)).toBe('');
   });
 
   it.each(['xxx ', 'hhh ', 'ttt '])(
-    'reports neither after a tunnel dropped three times (%s)',
+    'reports no crashes after a tunnel dropped three times (%s)',
     (drop) => {
       expect(titlesAfter(`${drop.repeat(9)}... `.repeat(3), true)).toBe('');
     },

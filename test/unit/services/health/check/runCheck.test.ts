@@ -1,14 +1,18 @@
 import { expect, it } from 'vitest';
 import { Emitter } from '../../../../../src/base/event';
 import type { Reading } from '../../../../../src/domain/health/monitoring/ensembleWindow';
+import { LiveCheck } from '../../../../../src/services/health/check/liveCheck';
 import { runCheck } from '../../../../../src/services/health/check/runCheck';
 import type { EnsembleSampler } from '../../../../../src/services/health/monitor/sampler';
 import { electing } from '../../../domain/health/monitoring/samples';
-import { observeThree, type Script } from '../../../domain/health/rules/observations';
+import { INTERVAL_MS, observeThree, type Script } from '../../../domain/health/rules/observations';
 
 /** Replays samples, since no real election can be timed to the end of a check. */
-function replay(script: Script): EnsembleSampler {
-  const { samples } = observeThree(30, script);
+function replay(script: Script, intervalMs = INTERVAL_MS): EnsembleSampler {
+  const samples = observeThree(40, script).samples.map((one, index) => ({
+    ...one,
+    at: index * intervalMs,
+  }));
   const [sampled, readings] = [new Emitter<Reading>(), [] as Reading[]];
   return {
     readings,
@@ -37,4 +41,16 @@ it.concurrent.each([
   const { findings } = await runCheck({ sampler, durationMs: 0 });
   const serious = findings.filter(({ severity }) => severity !== 'info');
   expect(serious.map(({ severity, rule }) => `${severity} ${rule}`)).toEqual(alarms);
+});
+
+it('reports an outage from the start of a check that lasts an hour', async () => {
+  const sampler = replay(
+    (index, id) => (index > 0 && index < 5 ? electing(`s${id}`) : undefined),
+    120_000,
+  );
+  const check = runCheck({ sampler, durationMs: 0 });
+  while (sampler.readings.length < 30) void sampler.sampleNow();
+  expect((await check).findings[0]).toMatchObject({ rule: 'quorum-lost', isOver: true });
+  await sampler.sampleNow();
+  expect(LiveCheck.of(sampler).report.findings).toEqual([]);
 });
