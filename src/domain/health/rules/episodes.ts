@@ -5,19 +5,14 @@
 import * as l10n from '../../../base/l10n';
 import { groupBy } from '../../common/groupBy';
 import { sentences } from '../../common/joinText';
+import { formatTime } from '../../common/time';
 import type { Finding } from '../../findings/finding';
 import { ELECTION_MS, EVENT_MS, SUSTAINED_SAMPLES } from '../../findings/thresholds';
 import { modelEnsemble, presenceOf } from '../monitoring/ensembleModel';
 import { type EnsembleSample, memberAt } from '../monitoring/ensembleSample';
 import type { ServerObservations } from '../monitoring/observations';
 import { isVoting } from '../monitoring/presence';
-import {
-  formatEventTime,
-  mayBeOurLink,
-  recentSamples,
-  spanOf,
-  trailingSamples,
-} from './server/history';
+import { mayBeOurLink, recentSamples, spanOf, trailingSamples } from './server/history';
 
 /** A period in which one rule saw the service suffer. Times are on the samples' clock. */
 export interface Episode {
@@ -106,11 +101,12 @@ export function describeEpisodes(episodes: readonly Episode[], now: number): Fin
     if (worst.isOver) return worst;
     const { system, rule, paths, servers, chart, cause, title, shortTitle = title } = worst;
     const at = Math.max(...group.map(({ to }) => to));
+    const times = new Set([group[0].from, at].map((time) => formatTime(time, now)));
     return {
       ...{ system, rule, paths, servers, chart, cause, at },
       severity: 'warning',
       isOver: true,
-      title: l10n.t('Earlier ({0}): {1}', formatEventTime(group[0].from, at, now), title),
+      title: l10n.t('Earlier ({0}): {1}', [...times].join('–'), title),
       shortTitle: l10n.t('Earlier: {0}', shortTitle),
       evidence: sentences(
         group.length > 1 && l10n.t('It happened {0} times.', group.length),
