@@ -38,7 +38,7 @@ function watch(timeline: string, { isForwardable = true, keepSince = Infinity } 
     },
     { seconds },
   );
-  const rest = { details: new Map(), previousDetails: new Map(), isForwardable };
+  const rest = { details: new Map(), isForwardable };
   return samples.reduce(
     ({ episodes }, _, index) =>
       checkServers({ ...rest, samples: samples.slice(0, index + 1) }, { episodes, keepSince }),
