@@ -46,11 +46,13 @@ export function buildTiles(
   const worstOf = (id: Finding['tile']): Finding | undefined =>
     findings.find(({ tile, severity }) => tile === id && severity !== 'info');
   const serving = servingMembers(sample);
+  // A mark stands for a server, which a load balancer or a dead tunnel is not.
+  const marked = hasContact(sample) ? shownMembers(sample).filter(({ isShared }) => !isShared) : [];
   const quorum: HealthTile = {
     id: 'quorum',
     title: l10n.t('Quorum'),
     ...describeQuorum(sample, worstOf('quorum')),
-    marks: shownMembers(sample).map((member): Tone => {
+    marks: marked.map((member): Tone => {
       if (serving.includes(member)) return 'healthy';
       return presenceOf(member, sample).state === 'down' ? 'error' : 'unknown';
     }),

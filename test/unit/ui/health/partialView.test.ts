@@ -73,3 +73,11 @@ describe.each([
     expect(buildTiles(readings, [])[1]?.value).toMatch(/^9\sms$/);
   });
 });
+
+it.each([
+  ['a load balancer', observe(() => ({ address: { isShared: true } }), { asked: [1] })],
+  ['ports that are all silent', observe(down)],
+])('marks no server as up or down for %s', (_, samples) => {
+  const readings = samples.map((sample) => ({ sample, window: undefined }));
+  expect(buildTiles(readings, [])[0]?.marks).toEqual([]);
+});

@@ -51,12 +51,12 @@ it('does not count a replaced host that is still in the connect string', () => {
 });
 
 it.each([
-  ['refused', '–', 'unknown unknown unknown'],
-  ['closedPort', 'Down', 'error error error'],
-] as const)('marks servers that all fail with "%s"', (failure, quorum, marks) => {
+  ['refused', '–'],
+  ['closedPort', 'Down'],
+] as const)('marks no server if all fail with "%s"', (failure, quorum) => {
   expect(readTiles(...[1, 2, 3].map((id) => silent(id, failure)))).toEqual([
     ...[quorum, '–', '–'].map((value) => `${value}: no server is responding`),
-    marks,
+    '',
   ]);
 });
 
