@@ -17,7 +17,7 @@ import { formatRowsAsCsv } from '../../domain/health/charts/csv';
 import { markersBetween, type ChartMarker } from '../../domain/health/charts/markers';
 import { type ChartRow, packRows, Rows } from '../../domain/health/charts/rows';
 import { isPartialView, remarkOnUnchecked } from '../../domain/health/monitoring/coverage';
-import { hasContact } from '../../domain/health/monitoring/ensembleSample';
+import { hasContact, hasTurnedShared } from '../../domain/health/monitoring/ensembleSample';
 import type { Reading } from '../../domain/health/monitoring/ensembleWindow';
 import type { ServerObservations } from '../../domain/health/monitoring/observations';
 import { displayName } from '../../domain/znodes/displayName';
@@ -75,7 +75,7 @@ const PAUSE_AFTER_MS = 30_000;
  */
 export class HealthController implements Disposable {
   readonly scan: PageScan;
-  private readonly rows = new Rows();
+  private rows = new Rows();
   private markers: readonly ChartMarker[] = [];
   private source: HealthSource | undefined;
   private following = new DisposableStore();
@@ -114,7 +114,12 @@ export class HealthController implements Disposable {
       const onDidChange = (): void => {
         const reading = source.sampler.readings.at(-1);
         if (reading) this.pauseIfUnused(reading.sample.at);
-        this.postStep(reading && this.record(reading));
+        if (!reading || !hasTurnedShared(this.latest?.sample, reading.sample))
+          return this.postStep(reading && this.record(reading));
+        // The charts so far have shown the numbers of several servers as those of one.
+        this.rows = new Rows();
+        this.record(reading);
+        this.postSnapshot();
       };
       this.following.add(source.check.onDidChange(onDidChange));
       this.sampling = source.check.hold();

@@ -152,5 +152,7 @@ describe('zkw check', () => {
     expect(await readFile(junit, 'utf8')).toContain(
       '<testcase classname="zookeeper" name="quorum-lost"><failure type="error"',
     );
+    const { stdout } = await check('--timeout', '1');
+    expect(stdout).toMatch(/Next: Read the logs.*\n.*\n +--log-command /);
   });
 });

@@ -114,6 +114,15 @@ export function memberAt(
   return sample?.members.find((member) => member.address === address);
 }
 
+/** Whether an address that passed for one server's has turned out to lead to several. */
+export const hasTurnedShared = (
+  before: EnsembleSample | undefined,
+  after: EnsembleSample,
+): boolean =>
+  after.members.some(
+    ({ address, isShared }) => isShared && memberAt(before, address)?.isShared === false,
+  );
+
 /** Whether we got no response of any kind. */
 export const isSilent = ({ kind }: MemberSample): boolean =>
   kind === 'unreachable' || kind === 'notAsked';

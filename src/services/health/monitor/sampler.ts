@@ -5,7 +5,7 @@ import { HOUR_MS } from '../../../domain/common/time';
 import { modelEnsemble } from '../../../domain/health/monitoring/ensembleModel';
 import {
   type EnsembleSample,
-  memberAt,
+  hasTurnedShared,
   type MemberSample,
   SAMPLE_TIMEOUT_MS,
   isSilent,
@@ -229,10 +229,7 @@ export class EnsembleSampler implements Disposable {
     // and most were unknown.
     if (sample.configured && !this.latest?.sample.configured) this.history.length = 0;
     // Likewise, an address that turns out to be shared has had the counters of several servers.
-    const wasOwn = ({ address }: MemberSample): boolean =>
-      memberAt(this.latest?.sample, address)?.isShared === false;
-    if (members.some((member) => member.isShared === true && wasOwn(member)))
-      this.history.length = 0;
+    if (hasTurnedShared(this.latest?.sample, sample)) this.history.length = 0;
     this.keep(reading);
     this.sampled.fire(reading);
     // A `reconfig` is a transaction. Don't wait, since our session's server may be the slow one.
