@@ -13,10 +13,14 @@ interface Props {
 
 /** The *Servers* section: each member with its actions, and the sessions once they are expanded. */
 export function Servers({ sessions }: Props) {
-  const { members } = useHealth().status;
+  const { members, isPartialView } = useHealth().status;
   if (members.length === 0) return null;
   return (
-    <Disclosure id="servers" title={l10n.t('Servers')} hint={members.length}>
+    <Disclosure
+      id="servers"
+      title={l10n.t('Servers')}
+      hint={isPartialView ? undefined : members.length}
+    >
       <Table
         label={l10n.t('Servers')}
         rows={members}

@@ -60,7 +60,10 @@ export function formatPreview(preview: RolloutPreview, acts: boolean): string {
     return [`${at + 1}.`, what, formatName(host), isFirst ? text : ''];
   });
   const answer = {
-    safe: l10n.t('The first step is safe now.'),
+    safe:
+      warnings.length > 0
+        ? l10n.t('The first step can start now, but be aware:')
+        : l10n.t('The first step is safe now.'),
     consent: l10n.t('The first step needs your consent.'),
     unsafe: l10n.t('It is not safe to start now.'),
     unknown: l10n.t('It is unknown whether it is safe to start now.'),

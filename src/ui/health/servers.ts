@@ -51,14 +51,18 @@ export function listMembers({ sample, window }: Reading): MemberRow[] {
   const lags = computeLags(sample, window?.writes);
   return sample.members.map((member) => {
     const { id, address } = member;
-    const { zxid = -1n, version = '', uptimeMs } = sampleOf(member) ?? {};
-    const lag = lags.get(address);
+    // The next answer at a shared address may come from another server.
+    const isShared = member.isShared === true && member.kind === 'answered';
+    const own = isShared ? undefined : sampleOf(member);
+    const { zxid = -1n, version = '', uptimeMs } = own ?? {};
+    const lag = own && lags.get(address);
+    const label = displayName(address, MAX_LABEL);
     const behind = lag ? l10n.t('{0} behind', formatCount(lag)) : '';
     return {
       id,
       address,
-      name: [nameMember(member), member.id ? displayName(address, MAX_LABEL) : ''],
-      role: describeRole(roleOf(member)),
+      name: id && !isShared ? [nameMember(member), label] : [label, ''],
+      role: isShared ? l10n.t('shared by several servers') : describeRole(roleOf(member)),
       reason: member.kind === 'answered' ? undefined : member.reason,
       timeInRole: uptimeMs === undefined ? '' : formatLongTime(uptimeMs / 1000, 2),
       transaction: [zxid < 0n ? '' : formatZxid(zxid), behind],

@@ -71,7 +71,7 @@ describe('zkw members', { timeout: 600_000 }, () => {
     for (const { dataDir } of site.hosts)
       await appendFile(join(dirname(dataDir), 'zoo.cfg'), `${line},ruok\n`);
     await run(site, site.restart());
-    expect(await run(site, site.preview(...site.add(4)))).toContain('The first step is safe now.');
+    expect(await run(site, site.preview(...site.add(4)))).toContain('The first step can start now');
   });
 
   it('prints steps that replace and remove a dead voter if only srvr is allowed', async () => {

@@ -8,7 +8,7 @@ import {
   type RankedClient,
 } from '../../../domain/health/monitoring/clientRates';
 import { type ClientSurvey, servingMembers } from '../../../domain/health/monitoring/clientSurvey';
-import { requireWholeView } from '../../../domain/health/monitoring/coverage';
+import { isPartialView, requireWholeView } from '../../../domain/health/monitoring/coverage';
 import { type Ephemerals, knownValue } from '../../../domain/health/monitoring/observations';
 import { listAddresses, memberAddresses } from '../../../domain/health/monitoring/serverNames';
 import { stepsOf } from '../../../domain/health/rules/server/history';
@@ -45,10 +45,13 @@ export interface Top {
  * @throws UserError if no server is serving or a voter is unchecked, or the signal's reason if aborted
  */
 export async function measureTop(reader: ClientReader, options: TopOptions): Promise<Top> {
-  const first = await reader.survey({ forRates: true });
+  let first = await reader.survey({ forRates: true });
   if (first.servers.length + first.unlisted.length === 0) {
     throw new UserError(l10n.t('No server is serving clients.'));
   }
+  // A load balancer passes for one of its servers until sessions have been opened there.
+  if (isPartialView(first.sample))
+    first = await reader.survey({ forRates: true, withSelfReports: true });
   requireWholeView(first.sample);
   const { client } = reader.sampler;
   const ownBefore = new Map(client.readCounts);

@@ -19,3 +19,11 @@ it('leaves the refusal to a rollout that follows, since that may wait instead', 
   expect(format(false)).toBe('It is not safe to start now.\nBusy.\nRisky.\n');
   expect(format(true)).toBe('Risky.\nWaiting until the first step is safe.\n');
 });
+
+it.each([false, true])('does not say "safe" above a warning (acting: %s)', (acts) => {
+  const progress = { rows: [], remaining: [], finished: 0, state: [], missing: [] };
+  const format = (...warnings: string[]) =>
+    formatPreview({ ...progress, warnings, explanation: warnings, verdict: 'safe' }, acts);
+  expect(format()).toBe('The first step is safe now.\n');
+  expect(format('No room.')).toBe('The first step can start now, but be aware:\nNo room.\n');
+});

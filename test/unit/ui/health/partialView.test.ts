@@ -8,8 +8,9 @@ import { checkPlan } from '../../../../src/domain/health/rules/planRules';
 import { checkServers } from '../../../../src/domain/health/rules/serverRules';
 import { recordUsage } from '../../../../src/services/health/limits/recordUsage';
 import { UsageStore } from '../../../../src/services/health/limits/usageStore';
+import { listMembers } from '../../../../src/ui/health/servers';
 import { buildTiles } from '../../../../src/ui/health/tiles';
-import { type Change, down, observe } from '../../domain/health/rules/claims/ensembles';
+import { type Change, check, down, observe } from '../../domain/health/rules/claims/ensembles';
 import { planFor } from '../../domain/health/rules/plan/live';
 
 const read: Change = {
@@ -80,4 +81,16 @@ it.each([
 ])('marks no server as up or down for %s', (_, samples) => {
   const readings = samples.map((sample) => ({ sample, window: undefined }));
   expect(buildTiles(readings, [])[0]?.marks).toEqual([]);
+});
+
+it('takes a load balancer neither for the leader nor for a slow server', () => {
+  const samples = observe(() => ({ address: { isShared: true }, session: { commitMs: 900 } }), {
+    asked: [1],
+  });
+  const { claims, findings } = check(samples);
+  expect.soft(claims?.[0]?.evidence).toBe('A leader answers behind the shared address s1.');
+  expect.soft(findings[0]?.remedy[0]?.text).toBe('Check the CPU, disk and network of each server.');
+  expect(listMembers({ sample: samples[0] ?? expect.fail(), window: undefined })).toMatchObject([
+    { name: ['s1', ''], role: 'shared by several servers', transaction: ['', ''], version: '' },
+  ]);
 });

@@ -76,6 +76,8 @@ export function judgeOneEnsemble({ samples, model }: ClaimInput): Judgment {
       ? doubtedList()
       : confirmed(change.evidence, describeLists(change));
   const name = nameServers([leader]);
+  if (leader.isShared === true)
+    return confirmed(l10n.t('A leader answers behind the shared address {0}.', name));
   return confirmed(
     presenceOf(leader, model).sign === 'idle'
       ? l10n.t(

@@ -167,7 +167,13 @@ export function judgeCommits({ samples, model, now }: ClaimInput): Judgment {
     cause: l10n.t(
       'Possible causes: CPU throttling, slow disks, or a slow network between the servers.',
     ),
-    remedy: [{ text: l10n.t('Check the CPU, disk and network of {0}.', nameServers(suspects)) }],
+    remedy: [
+      {
+        text: suspects.some(({ isShared }) => isShared)
+          ? l10n.t('Check the CPU, disk and network of each server.')
+          : l10n.t('Check the CPU, disk and network of {0}.', nameServers(suspects)),
+      },
+    ],
     servers: memberAddresses(suspects),
     chart: 'writeTime',
     harm: 'certain',

@@ -172,6 +172,13 @@ describe('rebalance', () => {
     expect(await run(ensemble)).toMatchObject({ ending, rounds: 2 });
   });
 
+  it('closes nothing while a voter is unchecked', async () => {
+    const ensemble = new SimulatedEnsemble([300, 0, 0]);
+    replacing(2, { ...unreachable('s3'), isDiscovered: true })(ensemble);
+    await expect(run(ensemble)).rejects.toThrow('Server 3 could not be checked.');
+    expect(ensemble.batches).toEqual([]);
+  });
+
   it('does not start while the quorum is at risk', async () => {
     const ensemble = new SimulatedEnsemble([300, 0, 0]);
     replacing(1, unreachable('s2'))(ensemble);

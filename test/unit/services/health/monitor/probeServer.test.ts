@@ -1,0 +1,36 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { probeServer } from '../../../../../src/services/health/monitor/probeServer';
+import type { ZkClient } from '../../../../../src/zk/api/client';
+
+it.each([
+  ['one stall that outlasts the measurement', [6_000, 4], 4],
+  ['two slow commits', [6_000, 900], 900],
+  ['a fast commit', [4], 4],
+])('times commits after %s', async (_, timed, commitMs) => {
+  let now = 0;
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => now);
+  onTestFinished(() => clock.mockRestore());
+  // The first commit only proves that the server commits.
+  const delays = [0, ...timed];
+  const client = {
+    state: { kind: 'connected', sessionId: 1n },
+    connect: () => Promise.resolve(),
+    close: () => Promise.resolve(),
+    exists: () => Promise.resolve(),
+    getConfig: () => Promise.resolve({ data: Buffer.from('server.1=s1:2888:3888:participant') }),
+    transaction() {
+      now += delays.shift() ?? expect.fail();
+      return Promise.resolve([]);
+    },
+  } as unknown as ZkClient;
+  const target = {
+    address: 's1',
+    sessions: 1,
+    isTimed: true,
+    isWithheld: false,
+    createClient: () => client,
+  };
+  expect(await probeServer(target, () => now, new AbortController().signal)).toMatchObject([
+    { commitMs },
+  ]);
+});
