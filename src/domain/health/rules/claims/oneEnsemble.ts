@@ -125,7 +125,7 @@ function describeSide(kind: Disagreement['kind'], side: readonly MemberSample[])
   switch (kind) {
     case 'standalone':
       return first?.isShared === true
-        ? l10n.t('{0} leads to several standalone servers.', addresses)
+        ? l10n.t('{0} leads to several servers, and at least one is standalone.', addresses)
         : l10n.t('{0} is standalone.', addresses);
     case 'leaders':
       return l10n.t('{0} is a leader.', addresses);

@@ -305,10 +305,13 @@ export function leaderElected(observations: ServerObservations): RuleResult {
   if (!leader || roleOf(leader) !== 'leader') return [];
   const since = lastResponseBefore(samples, election.at);
   const [name, time] = [nameServers([leader]), formatEventTime(since, election.at, sample.at)];
+  const shortTitle = l10n.t('New leader at {0}', time);
   return {
     severity: 'info',
-    title: capitalize(l10n.t('{0} was elected leader at {1}', name, time)),
-    shortTitle: l10n.t('New leader at {0}', time),
+    title: leader.isShared
+      ? shortTitle
+      : capitalize(l10n.t('{0} was elected leader at {1}', name, time)),
+    shortTitle,
     evidence: l10n.t('The election disconnected every client.'),
     remedy: [l10n.t("If this was unplanned, read the previous leader's log.")],
     servers: [leader.address],

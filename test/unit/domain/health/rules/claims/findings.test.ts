@@ -41,7 +41,7 @@ describe('the finding about a split', () => {
     ],
     [
       all({ ...standalone, address: { isShared: true } }),
-      's1 leads to several standalone servers. s2 leads to several standalone servers. s3 leads to several standalone servers.',
+      's1 leads to several servers, and at least one is standalone. s2 leads to several servers, and at least one is standalone. s3 leads to several servers, and at least one is standalone.',
     ],
     [
       only(3, { session: { sessionId: (2n << 56n) + (1n << 30n) } }),
@@ -343,4 +343,16 @@ describe('causes', () => {
       'Wipe it.',
     ]);
   });
+});
+
+it.each<[string, Change, string[]]>([
+  ['a stray standalone server', { ...standalone, sample: { zxid: 5n } }, []],
+  ['an earlier epoch', { sample: { zxid: (1n << 32n) | 5n } }, ['New leader at']],
+])('names no load balancer as elected after %s', (_, before, titles) => {
+  const samples = observe(
+    (_id, index) => ({ ...(index < 2 && before), address: { isShared: true } }),
+    { asked: [1] },
+  );
+  const elections = check(samples).findings.filter(({ rule }) => rule === 'leader-elected');
+  expect(elections.map(({ title }) => title)).toEqual(starting(...titles));
 });
