@@ -1,10 +1,11 @@
 /**
- * Breaks, slows or merely uses real ensembles, and compares `zkw check`, without and with the
- * servers' logs, with an independent oracle. `test/README.md` says how to choose the rounds. Each
- * is saved in `test/output/campaign/rounds/`, so batches add up to one summary.
+ * Breaks, slows or merely uses real ensembles, and compares `zkw check`, by several routes at once,
+ * with an independent oracle. `test/README.md` says how to choose the rounds. Each is saved in
+ * `test/output/campaign/rounds/`, so batches add up to one summary.
  */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, describe, test, vi } from 'vitest';
 import { runCheck } from '../../../../src/services/health/check/runCheck';
@@ -12,14 +13,28 @@ import { seededRandom } from '../../../simulation/random';
 import { seedFrom } from '../../../tools/long';
 import type { ConfigLines } from '../../../tools/zookeeper/config.mjs';
 import { keepBusy, openSessions, watch } from '../incidents/scene';
-import { type FaultName, FAULTS, KINDS, MILD, ROUTINE, SLOW } from './faults';
-import { brokenClaims, type Checked, isWhole, Lab, type Listing, type Truth } from './lab';
+import { type Fault, type FaultName, FAULTS, KINDS, MILD, PASSING, ROUTINE, SLOW } from './faults';
+import {
+  brokenClaims,
+  type Checked,
+  isFirewalled,
+  isWhole,
+  Lab,
+  type Listing,
+  type Route,
+  type Truth,
+  type User,
+  within,
+} from './lab';
 
 const OUTPUT = join(import.meta.dirname, '../../../output/campaign');
 const SAVED = join(OUTPUT, 'rounds');
 
 /** The most findings that a single fault should cause. */
 const TARGET = 2;
+
+/** The script of an event in mid-check: the whole check, the calm at each end, and a fault's length. */
+const MID_CHECK = { checkMs: 50_000, calmMs: 5_000, faultMs: 20_000 };
 
 /** The rounds that the unit tests replay. */
 const RECORDED = [4, 5, 16, 19, 28, 43];
@@ -46,7 +61,7 @@ function planRound(seed: number) {
   const random = seededRandom(seed);
   const pick = <T>(items: readonly T[]): T => items[Math.floor(random() * items.length)] as T;
   // The last digit decides, so that any ten seeds in a row have the same mix.
-  const single = seed % 10 < 3 ? ROUTINE : seed % 10 === 7 ? SLOW : undefined;
+  const single = seed % 10 < 3 ? ROUTINE : seed % 10 === 7 ? { ...SLOW, ...PASSING } : undefined;
   const names = namesOf(single ?? FAULTS);
   const pool = !single && random() < 0.25 ? MILD : names;
   const chosen = [pick(pool), !single && random() < 0.4 && pick(pool)];
@@ -68,11 +83,11 @@ function planRound(seed: number) {
 
 type Plan = ReturnType<typeof planRound>;
 
-/** Plans one kind alone, where a check can see everything. The seed picks the server and the load. */
+/** Plans one kind alone, where a direct check sees everything. The seed picks the servers and the load. */
 function planKind(name: FaultName, seed: number): Plan {
   if (!(name in KINDS)) throw new Error(`"${name}" is none of ${namesOf(KINDS).join(', ')}`);
   const plan = planRound(seed + namesOf(KINDS).indexOf(name));
-  const faults = [{ name, role: plan.entry - 1 }];
+  const faults = [{ name, role: plan.faults[0]?.role ?? 0 }];
   const setup = { words: '*', access: 'all', listing: 'plain', variant: {} } as const;
   return { ...plan, ...setup, title: name, seed, faults };
 }
@@ -84,6 +99,7 @@ function planRounds(): Plan[] {
     all: KINDS,
     faults: FAULTS,
     slow: SLOW,
+    passing: PASSING,
     routine: ROUTINE,
   };
   const kinds = ZKW_KINDS?.split(',').flatMap((word) => namesOf(groups[word] ?? { [word]: true }));
@@ -92,6 +108,9 @@ function planRounds(): Plan[] {
     Array.from({ length: Number(ZKW_ROUNDS) }, (_, i) => first + i);
   return kinds?.map((name) => planKind(name, first)) ?? seeds.map(planRound);
 }
+
+const listingOf = ({ faults: [first], listing }: Plan): Listing =>
+  (first && KINDS[first.name].listing) ?? listing;
 
 /** Returns the findings that fail a check. */
 const alarmsOf = ({ findings }: Checked) =>
@@ -104,14 +123,22 @@ const serversIn = (title: string): number[] =>
   ].flatMap(([, ids, host]) => (ids ?? host ?? '').split(', ').map(Number));
 
 /** Returns `right`, or why the check is `wrong` or `unscored`. */
-function score(plan: Plan, truth: Truth, checked: Checked): string {
+function score(plan: Plan, route: Route, truth: Truth, checked: Checked): string {
   const { code, claims } = checked;
   const having = (status: string) => claims.filter((c) => c.status === status).map(({ id }) => id);
   const alarms = alarmsOf(checked);
   const broken = brokenClaims(truth);
+  const entry = route === 'one' || route === 'tunnel' ? truth.servers[plan.entry - 1] : undefined;
+  const isPartial = isFirewalled(route) || (route !== 'all' && listingOf(plan) === 'hidden');
+  const hasEnded = plan.faults.some(({ name }) => name in PASSING);
+  if (code === 0 && isPartial && entry?.mode !== 'standalone')
+    return 'wrong: passed although a voter was out of reach';
+  // Every address here is local, so silence means a dead tunnel or a dead server.
+  if (code !== 1 && !hasEnded && (entry?.mode === 'down' || entry?.mode === 'silent'))
+    return 'wrong: no failure although the only address gives no answer';
   if (broken.length === 0) {
     // From outside, a leader with `leaderServes=no` looks like a server without a quorum.
-    if (plan.access === 'one' && truth.servers[plan.entry - 1]?.mode === 'not serving')
+    if (entry?.mode === 'not serving')
       return code === 0 ? 'wrong: passed although no client can connect' : 'right';
     if (code === 1 || having('violated').length > 0) {
       const isAboutPace = alarms.every(({ rule }) => CLAIM_OF[rule] === 'commits');
@@ -121,14 +148,10 @@ function score(plan: Plan, truth: Truth, checked: Checked): string {
       return `wrong: a whole ensemble got ${[...said].join()}`;
     }
     const isProven = having('confirmed').length === 5 && code === 0;
-    return isProven || plan.access !== 'all' ? 'right' : 'wrong: not proven with every address';
+    return isProven || route !== 'all' ? 'right' : 'wrong: not proven with every address';
   }
   // An isolated server can't show whether the other servers commit.
-  if (
-    !broken.includes('commits') &&
-    having('violated').includes('commits') &&
-    plan.access !== 'one'
-  )
+  if (!broken.includes('commits') && having('violated').includes('commits') && !entry)
     return 'wrong: a total outage was reported while the ensemble commits';
   const [first] = alarms;
   const claim = first && CLAIM_OF[first.rule];
@@ -137,17 +160,17 @@ function score(plan: Plan, truth: Truth, checked: Checked): string {
     serversIn(first?.title ?? '').some((n) => truth.blamed.includes(n)) ||
     (first !== undefined && plan.faults.some(({ name }) => KINDS[name].rule === first.rule));
   // An unrelated warning, such as one about the restart, must not pass for a detection.
-  const isDetected = code !== 0 && (having('confirmed').length < 5 || truth.pace === 'slow');
+  const isDetected =
+    code !== 0 && (having('confirmed').length < 5 || truth.pace === 'slow' || hasEnded);
   if (isDetected) {
     if (first) return isBlamed ? 'right' : `wrong: the oracle doesn't share ${first.rule}`;
     // Without conf, a leader's wrong list can't be told from its snapshot's.
     if (claims.some(({ evidence }) => String(evidence).includes('from its snapshot')))
       return 'right';
-    return plan.access === 'all' ? 'wrong: no finding with every address' : 'right';
+    return route === 'all' ? 'wrong: no finding with every address' : 'right';
   }
   // A standalone server names no others. It may pass if it takes writes, but not as an ensemble.
-  const entry = truth.servers[plan.entry - 1];
-  if (plan.access === 'one' && entry?.mode === 'standalone' && entry.writeMs !== null) {
+  if (entry?.mode === 'standalone' && entry.writeMs !== null) {
     const { evidence } = claims.find(({ id }) => id === 'all-present') ?? {};
     return String(evidence).includes('standalone')
       ? 'right'
@@ -161,11 +184,69 @@ function score(plan: Plan, truth: Truth, checked: Checked): string {
   return `wrong: passed in spite of ${truth.pace === 'slow' ? 'slow writes' : broken.join()}`;
 }
 
+/** What the checks said, and what the oracle saw. */
+interface Watched {
+  readonly truth: Truth;
+  readonly checks: readonly (User & Checked)[];
+  /** Why the two can't be compared. */
+  readonly doubt: string | undefined;
+}
+
+const checkAll = (lab: Lab, users: readonly User[], ...args: string[]) =>
+  Promise.all(users.map(async (user) => ({ ...user, ...(await lab.checkAs(user, ...args)) })));
+
+/** Checks a lasting state, which the oracle must find the same before and after. */
+async function watchState(lab: Lab, users: readonly User[], { faults }: Plan): Promise<Watched> {
+  // Slowness and false alarms take time to show, so those rounds get the default duration.
+  const duration = faults.some(({ name }) => name in FAULTS) ? ['--for', '2s'] : [];
+  // The oracle's writes would hide that idle servers disagree after an election.
+  const isMild = faults.every(({ name }) => name in ROUTINE || MILD.includes(name));
+  let before = isMild ? undefined : await lab.truth();
+  for (let tries = 1; ; tries++) {
+    const checks = await checkAll(lab, users, ...duration);
+    const truth = await lab.truth();
+    const isSettled = before
+      ? isDeepStrictEqual(brokenClaims(before), brokenClaims(truth))
+      : isWhole(truth);
+    if (isSettled || tries === 3)
+      return { truth, checks, doubt: isSettled ? undefined : 'it never settled' };
+    before = truth;
+  }
+}
+
+/** Lets an event begin and end during the checks. For a fault, the truth is from while it lasted. */
+async function watchEvent(
+  lab: Lab,
+  users: readonly User[],
+  event: Fault,
+  servers: readonly [number, number],
+): Promise<Watched> {
+  const { checkMs, calmMs, faultMs } = MID_CHECK;
+  const expected = (await lab.countConnections()) + users.length;
+  const play = async () => {
+    if (!(await within(60_000, async () => (await lab.countConnections()) >= expected)))
+      throw new Error('The checks did not connect');
+    const deadline = Date.now() + checkMs - calmMs;
+    await sleep(calmMs);
+    await event.apply(lab, ...servers);
+    const [during] = event.repair ? await Promise.all([lab.truth(), sleep(faultMs)]) : [];
+    await event.repair?.(lab, ...servers);
+    await lab.settle(60_000);
+    return { during, doubt: Date.now() > deadline ? 'it ended too late' : undefined };
+  };
+  const [checks, { during, doubt }] = await Promise.all([
+    checkAll(lab, users, '--for', `${checkMs / 1000}s`),
+    play(),
+  ]);
+  const after = await lab.truth();
+  return { truth: during ?? after, checks, doubt: isWhole(after) ? doubt : 'it never recovered' };
+}
+
 interface Round {
   readonly plan: Plan;
   readonly seconds: number;
   readonly truth: Truth;
-  readonly checks: readonly (Checked & { readonly logs: string; readonly result: string })[];
+  readonly checks: readonly (User & Checked & { readonly result: string })[];
 }
 
 vi.setConfig({ maxConcurrency: Number(process.env['ZKW_AT_ONCE'] ?? 3) });
@@ -176,61 +257,55 @@ describe.concurrent('the fault campaign', () => {
     { timeout: 600_000 },
     async ([title, plan], { expect, onTestFinished: defer }) => {
       const began = Date.now();
-      const faults = plan.faults.map(({ name }) => ({ name, ...KINDS[name] }));
+      const faults = plan.faults.map((fault) => ({ ...fault, ...KINDS[fault.name] }));
       const settings = { '4lw.commands.whitelist': plan.words, ...plan.variant };
       for (const fault of faults) Object.assign(settings, fault.settings);
-      const lab = await Lab.create(settings, faults[0]?.listing ?? plan.listing);
+      const lab = await Lab.create(settings, listingOf(plan));
       defer(() => lab.stop());
       await (faults[0]?.start?.(lab) ?? lab.startThree());
       expect(await lab.write(20)).toBe(true);
-      const address =
-        plan.access === 'haproxy'
-          ? await lab.balance()
-          : lab.addresses(plan.access === 'one' ? [plan.entry] : undefined);
+      const address = await lab.open(plan.access, plan.entry);
+      const users: User[] = [
+        { route: plan.access, address, logs: 'without' },
+        { route: plan.access, address, logs: 'with' },
+      ];
+      for (const route of ['balancer', 'tunnel'] as const)
+        users.push({ route, address: await lab.open(route, plan.entry), logs: 'without' });
       const roles = await lab.byRole();
-      for (const { name, role } of plan.faults) {
-        await KINDS[name].apply(lab, roles[role] ?? 0, roles[(role + 1) % 3] ?? 0);
+      const serversAt = (role: number) => [roles[role] ?? 0, roles[(role + 1) % 3] ?? 0] as const;
+      for (const fault of faults.filter(({ isMidCheck }) => !isMidCheck)) {
+        await fault.apply(lab, ...serversAt(fault.role));
         await lab.settle();
       }
       // Without a quorum, there can be no load.
       if (plan.isBusy && !faults[0]?.isIdle)
         keepBusy(await openSessions(lab.addresses(), 1, 30_000, defer).catch(() => []), 50, defer);
 
-      const isRoutine = faults.every(({ name }) => name in ROUTINE);
-      const isSlow = faults.every(({ name }) => name in SLOW);
-      // Slowness and false alarms take time to show, so those rounds get the default duration.
-      const duration = isRoutine || isSlow ? [] : ['--for', '2s'];
-      // The oracle's writes would hide that idle servers disagree after an election.
-      const isMild = isRoutine || faults.every(({ name }) => MILD.includes(name));
-      let before = isMild ? undefined : await lab.truth();
-      for (let tries = 1; ; tries++) {
-        const { bare, withLogs } = await lab.checkBoth(address, ...duration);
-        const truth = await lab.truth();
-        const isSettled = before
-          ? isDeepStrictEqual(brokenClaims(before), brokenClaims(truth))
-          : isWhole(truth);
-        before = truth;
-        if (!isSettled && tries < 3) continue;
-        const checks = Object.entries({ without: bare, with: withLogs }).map(([logs, checked]) => {
-          const result = isSettled ? score(plan, truth, checked) : 'unscored: it never settled';
-          return { logs, result, ...checked };
-        });
-        const seconds = Math.round((Date.now() - began) / 1000);
-        const file = join(SAVED, `${title.replaceAll(' ', '-')}.json`);
-        const round: Round = { plan, seconds, truth, checks };
-        mkdirSync(SAVED, { recursive: true });
-        writeFileSync(file, JSON.stringify(round, undefined, 1));
-        if (isRoutine) expect(brokenClaims(truth), `the event did harm: ${file}`).toEqual([]);
-        if (isSlow) expect(truth.pace, `the fault had no effect: ${file}`).toBe('slow');
-        const wrong = checks.filter(({ result }) => result.startsWith('wrong'));
-        const said = wrong.map(({ logs, result }) => `${logs} logs, ${result}`);
-        expect(said, `${said.join('; ')}: ${file}`).toEqual([]);
-        if (process.env['ZKW_RECORD'] && RECORDED.some((seed) => title === `seed ${seed}`)) {
-          const { sampler, record } = await watch(address, { defer });
-          await runCheck({ sampler, durationMs: 2_000 });
-          record(`campaign-${plan.seed}`);
-        }
-        return;
+      const event = faults.find(({ isMidCheck }) => isMidCheck);
+      const watched = await (event
+        ? watchEvent(lab, users, event, serversAt(event.role))
+        : watchState(lab, users, plan));
+      const { truth, doubt } = watched;
+      const checks = watched.checks.map((check) => ({
+        result: doubt ? `unscored: ${doubt}` : score(plan, check.route, truth, check),
+        ...check,
+      }));
+      const seconds = Math.round((Date.now() - began) / 1000);
+      const file = join(SAVED, `${title.replaceAll(' ', '-')}.json`);
+      const round: Round = { plan, seconds, truth, checks };
+      mkdirSync(SAVED, { recursive: true });
+      writeFileSync(file, JSON.stringify(round, undefined, 1));
+      const isIn = (table: object) => faults.every(({ name }) => name in table);
+      if (isIn(ROUTINE)) expect(brokenClaims(truth), `the event did harm: ${file}`).toEqual([]);
+      if (isIn(PASSING)) expect(isWhole(truth), `the fault had no effect: ${file}`).toBe(false);
+      if (isIn(SLOW)) expect(truth.pace, `the fault had no effect: ${file}`).toBe('slow');
+      const wrong = checks.filter(({ result }) => result.startsWith('wrong'));
+      const said = wrong.map(({ route, logs, result }) => `${route}, ${logs} logs, ${result}`);
+      expect(said, `${said.join('; ')}: ${file}`).toEqual([]);
+      if (process.env['ZKW_RECORD'] && RECORDED.some((seed) => title === `seed ${seed}`)) {
+        const { sampler, record } = await watch(address, { defer });
+        await runCheck({ sampler, durationMs: 2_000 });
+        record(`campaign-${plan.seed}`);
       }
     },
   );
@@ -245,14 +320,14 @@ afterAll(() => {
     const kinds = plan.faults.map(({ name }) => name).join(' + ');
     const described = kinds === plan.title ? kinds : `${plan.title} (${kinds})`;
     for (const check of checks) {
-      const { logs, code, result } = check;
-      const key = `${isWhole(truth) ? 'whole' : 'broken'}, ${logs} logs, exit code ${code}, ${result}`;
+      const { route, logs, code, result } = check;
+      const key = `${isWhole(truth) ? 'whole' : 'broken'}, ${route}, ${logs} logs, exit code ${code}, ${result}`;
       add(key, result === 'right' ? plan.title : described);
       if (isWhole(truth) || plan.faults.length > 1) continue;
       const count = alarmsOf(check).length;
       const miss = count > TARGET ? `, over the target of ${TARGET}` : '';
       add(
-        `findings per single fault, ${logs} logs = ${count}${miss}`,
+        `findings per single fault, ${route}, ${logs} logs = ${count}${miss}`,
         miss ? described : plan.title,
       );
     }

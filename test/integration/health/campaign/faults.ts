@@ -16,8 +16,12 @@ export interface Fault {
   readonly isIdle?: boolean;
   /** The finding that names this fault, which counts even if the oracle can't see the cause. */
   readonly rule?: string;
+  /** Set if it begins and ends while the checks watch, rather than before they start. */
+  readonly isMidCheck?: boolean;
   /** Applies the fault to server `n`, and for some faults to `other` too. */
   apply(lab: Lab, n: number, other: number): unknown;
+  /** Ends a fault in mid-check, after the oracle has seen it. */
+  readonly repair?: (lab: Lab, n: number, other: number) => Promise<unknown>;
 }
 
 const dataFile = (lab: Lab, n: number, name = '') => lab.file(n, `data/version-2/${name}`);
@@ -164,6 +168,9 @@ export const FAULTS = {
   kill: { apply: (lab, n) => lab.kill(n) },
 } satisfies Record<string, Fault>;
 
+const delayDisks = (ms: number) => (lab: Lab) =>
+  Promise.all(THREE.map((n) => writeFile(lab.file(n, 'fsync'), String(ms))));
+
 /** Faults that leave every server running, but make each write take half a second or more. */
 export const SLOW = {
   'throttled leader': {
@@ -178,15 +185,28 @@ export const SLOW = {
       });
     },
   },
-  'slow disks': {
-    apply: (lab) => Promise.all(THREE.map((n) => writeFile(lab.file(n, 'fsync'), '500'))),
+  'slow disks': { apply: delayDisks(500) },
+} satisfies Record<string, Fault>;
+
+/** Faults that are over before the check is, which must still report them. */
+export const PASSING = {
+  'passing outage': {
+    isMidCheck: true,
+    apply: (lab, ...two) => Promise.all(two.map((n) => lab.kill(n))),
+    repair: (lab, ...two) => Promise.all(two.map((n) => lab.start(n))),
   },
+  'passing slow disks': { isMidCheck: true, apply: delayDisks(700), repair: delayDisks(0) },
 } satisfies Record<string, Fault>;
 
 async function restartGently(lab: Lab, n: number): Promise<void> {
   await lab.kill(n, 'SIGTERM');
   await lab.start(n);
   await lab.settle(60_000);
+}
+
+/** Restarts each server as soon as the one before it serves again. */
+async function restartInTurn(lab: Lab, ns: readonly number[]): Promise<void> {
+  for (const n of ns) await restartGently(lab, n);
 }
 
 /** Runs Python statements in a process whose `zk` has a short session. */
@@ -228,9 +248,12 @@ export const ROUTINE = {
     },
   },
   'rolling restart': {
-    async apply(lab) {
-      for (const n of (await lab.byRole()).toReversed()) await restartGently(lab, n);
-    },
+    apply: async (lab) => restartInTurn(lab, (await lab.byRole()).toReversed()),
+  },
+  // As a StatefulSet does it: from the highest ID down, whoever leads, so there can be several elections.
+  'rolling restart in mid-check': {
+    isMidCheck: true,
+    apply: (lab) => restartInTurn(lab, THREE.toReversed()),
   },
   'follower restart': { apply: async (lab) => restartGently(lab, (await lab.byRole())[1]) },
   election: { apply: async (lab) => restartGently(lab, (await lab.byRole())[0]) },
@@ -252,9 +275,14 @@ export const ROUTINE = {
   idle: { isIdle: true, apply: () => sleep(15_000) },
 } satisfies Record<string, Fault>;
 
-export type FaultName = keyof typeof FAULTS | keyof typeof SLOW | keyof typeof ROUTINE;
+export type FaultName = keyof (typeof FAULTS & typeof SLOW & typeof PASSING & typeof ROUTINE);
 
-export const KINDS: Readonly<Record<FaultName, Fault>> = { ...ROUTINE, ...SLOW, ...FAULTS };
+export const KINDS: Readonly<Record<FaultName, Fault>> = {
+  ...ROUTINE,
+  ...SLOW,
+  ...PASSING,
+  ...FAULTS,
+};
 
 /** The faults that an ensemble should recover from. */
 export const MILD: readonly FaultName[] = [

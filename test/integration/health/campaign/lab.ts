@@ -23,6 +23,21 @@ export const THREE = [1, 2, 3];
 /** How the `server.N` lines are written. `hidden` uses names that only the servers can resolve. */
 export type Listing = 'plain' | 'with client ports' | 'hidden';
 
+/**
+ * How a check reaches the servers: by `all` their addresses, by `one`, or through `haproxy`. It may
+ * then discover the others. With only a `balancer`, or a `tunnel` to one server, a firewall hides them.
+ */
+export type Route = 'all' | 'one' | 'haproxy' | 'balancer' | 'tunnel';
+
+export const isFirewalled = (route: Route): boolean => route === 'balancer' || route === 'tunnel';
+
+/** Someone who runs checks, and shares no saved state with the others. */
+export interface User {
+  readonly route: Route;
+  readonly address: string;
+  readonly logs: 'with' | 'without';
+}
+
 /** How one server differs from the others, from its next start on. */
 export interface Setup {
   readonly members?: readonly number[];
@@ -69,7 +84,7 @@ export class Lab {
   private readonly processes = new Map<number, GuardedProcess>();
   private readonly setups = new Map<number, Setup>();
   private readonly frozen = new Set<number>();
-  private balancer: GuardedProcess | undefined;
+  private readonly proxies: GuardedProcess[] = [];
   private written = 0;
   private isStopped = false;
 
@@ -84,6 +99,8 @@ export class Lab {
     const lab = new Lab(await mkdtemp(join(tmpdir(), 'zookeeper-lab-')), settings, listing);
     const hosts = [1, 2, 3, 4, 5].map((n) => `${lab.host(n)} zk${n}.invalid\n`);
     await writeFile(join(lab.folder, 'hosts'), `127.0.0.1 localhost\n${hosts.join('')}`);
+    const clientPorts = [1, 2, 3, 4, 5].map((n) => `${lab.addresses([n])}\n`);
+    await writeFile(join(lab.folder, 'blocked'), clientPorts.join(''));
     return lab;
   }
 
@@ -219,23 +236,47 @@ export class Lab {
     }
   }
 
-  /** Starts HAProxy in front of the three servers, and returns its address. */
-  async balance(): Promise<string> {
-    const file = join(this.folder, 'haproxy.cfg');
+  /** Counts the clients' connections to the three servers. */
+  async countConnections(): Promise<number> {
+    let count = 0;
+    for (const n of THREE) {
+      const reply = await fourLetterWord(this.host(n), 2181, 'srvr', 10_000);
+      // The question itself takes a connection.
+      count += Number(/^Connections: (\d+)/m.exec(reply)?.[1] ?? 1) - 1;
+    }
+    return count;
+  }
+
+  /** Opens a route, and returns its connect string. `entry` is the server, if it has only one. */
+  async open(route: Route, entry: number): Promise<string> {
+    const ns = route === 'one' || route === 'tunnel' ? [entry] : THREE;
+    return route === 'all' || route === 'one' ? this.addresses(ns) : this.balance(ns);
+  }
+
+  /**
+   * Starts HAProxy in front of some servers, and returns its address. With one server, it acts like
+   * `ssh -L`: it accepts each connection, and closes it at once if the server refuses.
+   */
+  async balance(ns = THREE): Promise<string> {
+    const id = 100 + this.proxies.length;
+    const file = join(this.folder, `haproxy${id}.cfg`);
+    const failover = ['retries 3', 'option redispatch 1', 'default-server check'];
     const lines = [
-      ...['global', 'maxconn 200', 'defaults', 'mode tcp', 'retries 3', 'option redispatch 1'],
+      ...['global', 'maxconn 200', 'defaults', 'mode tcp'],
+      ...(ns.length > 1 ? failover : ['retries 0']),
       ...['connect 2s', 'client 60s', 'server 60s'].map((limit) => `timeout ${limit}`),
-      ...['listen zk', `bind ${this.addresses([100])}`, 'balance roundrobin'],
-      ...THREE.map((n) => `server zk${n} ${this.addresses([n])} check`),
+      ...['listen zk', `bind ${this.addresses([id])}`, 'balance roundrobin'],
+      ...ns.map((n) => `server zk${n} ${this.addresses([n])}`),
     ];
     await writeFile(file, `${lines.join('\n')}\n`);
     const command = ['haproxy', '-db', '-f', file];
-    this.balancer = await startGuarded({ command, logFile: this.log(100), directory: this.folder });
+    this.proxies.push(
+      await startGuarded({ command, logFile: this.log(id), directory: this.folder }),
+    );
     const isRefused = (error: NodeJS.ErrnoException) => error.code === 'ECONNREFUSED';
-    const ask = () =>
-      fourLetterWord(this.host(100), 2181, 'srvr', 500).then(() => false, isRefused);
+    const ask = () => fourLetterWord(this.host(id), 2181, 'srvr', 500).then(() => false, isRefused);
     if (!(await within(30_000, async () => !(await ask())))) throw new Error('No HAProxy');
-    return this.addresses([100]);
+    return this.addresses([id]);
   }
 
   /** Asks the oracle. */
@@ -246,20 +287,19 @@ export class Lab {
   }
 
   /** Runs the built `zkw check`, which remembers only the earlier checks of this lab. */
-  check = (...args: string[]): Promise<Checked> => this.checkAs('state', args);
+  check = (...args: string[]): Promise<Checked> => this.runCheck('state', args);
 
-  /** Checks without and with the servers' logs, at the same time, as two users. */
-  async checkBoth(...args: string[]): Promise<{ bare: Checked; withLogs: Checked }> {
-    const logs = THREE.flatMap((n) => ['--log', this.log(n)]);
-    const [bare, withLogs] = await Promise.all([
-      this.check(...args),
-      this.checkAs('other-state', [...args, ...logs]),
-    ]);
-    return { bare, withLogs };
+  /** Runs the built `zkw check` with what this user can reach and read. */
+  async checkAs({ route, address, logs }: User, ...args: string[]): Promise<Checked> {
+    const files = logs === 'with' ? THREE.flatMap((n) => ['--log', this.log(n)]) : [];
+    const firewall = isFirewalled(route)
+      ? { LD_PRELOAD: await ensureFirewall(), FIREWALL_FILE: join(this.folder, 'blocked') }
+      : {};
+    return this.runCheck(`state-${route}-${logs}`, [address, ...args, ...files], firewall);
   }
 
-  private async checkAs(state: string, args: readonly string[]): Promise<Checked> {
-    const env = { XDG_STATE_HOME: join(this.folder, state) };
+  private async runCheck(state: string, args: readonly string[], more = {}): Promise<Checked> {
+    const env = { ...more, XDG_STATE_HOME: join(this.folder, state) };
     const { code, stdout, stderr } = await zkw(['check', ...args, '--json'], env);
     if (!stdout) throw new Error(`zkw check printed no report and exited with ${code}: ${stderr}`);
     return { claims: [], ...(JSON.parse(stdout) as Pick<Checked, 'findings'>), code };
@@ -267,7 +307,7 @@ export class Lab {
 
   async stop(): Promise<void> {
     this.isStopped = true;
-    this.balancer?.signal('SIGKILL');
+    for (const proxy of this.proxies) proxy.signal('SIGKILL');
     await Promise.all([...this.processes.keys()].map((n) => this.kill(n)));
     await rm(this.folder, { recursive: true, force: true });
   }
