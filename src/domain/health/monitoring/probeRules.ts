@@ -1,4 +1,4 @@
-import { CLAIM_MS } from '../../findings/thresholds';
+import { CLAIM_MS, SLOW_COMMIT } from '../../findings/thresholds';
 import { zxidOf } from './disagreements';
 import { type MemberSample, roleOf, sampleOf } from './ensembleSample';
 import { hasSlowCommits, haveSameCreator, keyOfList, type SelfReport } from './selfReport';
@@ -19,21 +19,39 @@ export const PROBE_RENEW_MS = 10 * 60_000;
 const PAUSE_MS = { first: 10_000, failing: 30_000 };
 /** How often one server has to show that the ensemble still commits, and how fast. */
 const WITNESS_MS = (2 * CLAIM_MS) / 3;
+/** An estimated wait that is worth measuring. Quick replies to reads and pings lower the estimate. */
+const SUSPECT_WAIT_MS = SLOW_COMMIT.ms / 3;
+
+/**
+ * Whether requests seem to wait on a server, which with only `srvr` is the one sign of slow commits.
+ * Little's law estimates the wait as the queue's length divided by the rate of replies.
+ */
+export function seemsSlow(before: MemberSample | undefined, after: MemberSample): boolean {
+  const [was, is] = [sampleOf(before), sampleOf(after)];
+  if (!was || !is) return false;
+  const queued = Math.min(was.gauges.outstanding ?? 0, is.gauges.outstanding ?? 0);
+  const replies = (is.totals.packetsSent ?? Infinity) - (was.totals.packetsSent ?? 0);
+  return replies >= 0 && queued * (is.at - was.at) > replies * SUSPECT_WAIT_MS;
+}
 
 /**
  * Says for each address whether to probe it again. Probes are writes, so they stay rare.
  * @param activeAt when the ensemble was last seen to commit
+ * @param waiting the last time that any server `seemsSlow`, and whether that is the latest sample
  */
 export function areProbesDue(
   probes: readonly LastProbe[],
   now: number,
   activeAt: number,
+  waiting = { at: -Infinity, isCurrent: false },
 ): boolean[] {
   const witness = probes.findIndex(({ selfReport }) => selfReport?.kind === 'opened');
   const isSlow = probes.some(({ selfReport }) => hasSlowCommits(selfReport));
   return probes.map(({ at = -Infinity, failures = 0, selfReport }, index) => {
     if (now - at < (failures > 1 ? PAUSE_MS.failing : PAUSE_MS.first)) return false;
     if (selfReport?.kind !== 'opened') return true;
+    // Slow commits are timed when they seem to begin or end, or they could pass between two probes.
+    if (waiting.at > at && waiting.isCurrent !== isSlow) return true;
     if (now - at > (isSlow || index === witness ? WITNESS_MS : PROBE_RENEW_MS)) return true;
     // If one server can't commit, the others must show whether the ensemble can.
     return (

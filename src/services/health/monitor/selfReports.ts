@@ -12,6 +12,7 @@ import {
   areProbesDue,
   judgeProbe,
   PROBE_RENEW_MS,
+  seemsSlow,
   voidsSelfReport,
 } from '../../../domain/health/monitoring/probeRules';
 import { creatorOf, haveSameCreator } from '../../../domain/health/monitoring/selfReport';
@@ -79,6 +80,7 @@ export class SelfReports {
   private readonly shared = new Set<string>();
   private previous: EnsembleSample | undefined;
   private activeAt = -Infinity;
+  private waiting = { at: -Infinity, isCurrent: false };
 
   /** @param verifiesEveryList whether to verify each server's member list, or only the leader's */
   constructor(
@@ -108,6 +110,8 @@ export class SelfReports {
     const { previous } = this;
     this.previous = sample;
     if (!previous) return;
+    const isCurrent = sample.members.some((one) => seemsSlow(memberAt(previous, one.address), one));
+    this.waiting = { at: isCurrent ? sample.at : this.waiting.at, isCurrent };
     if (highestZxid(sample.members) > highestZxid(previous.members)) this.activeAt = sample.at;
     if ((latestEpoch(sample) ?? 0) > (latestEpoch(previous) ?? Infinity)) this.forget();
     for (const member of sample.members) {
@@ -130,7 +134,7 @@ export class SelfReports {
       ...this.visits.get(address),
       selfReport: this.get(address),
     }));
-    const areDue = areProbesDue(probes, this.now(), this.activeAt);
+    const areDue = areProbesDue(probes, this.now(), this.activeAt, this.waiting);
     const isAsked = ({ address }: SelfReportTarget): boolean =>
       scope === 'all' || (scope === 'unsettled' && this.get(address)?.kind !== 'opened');
     const due = targets.filter((target, index) => isAsked(target) || areDue[index]);

@@ -278,7 +278,7 @@ describe.concurrent('the fault campaign', () => {
         await lab.settle();
       }
       // Without a quorum, there can be no load.
-      if (plan.isBusy && !faults[0]?.isIdle)
+      if (faults[0]?.isBusy ?? plan.isBusy)
         keepBusy(await openSessions(lab.addresses(), 1, 30_000, defer).catch(() => []), 50, defer);
 
       const event = faults.find(({ isMidCheck }) => isMidCheck);

@@ -12,8 +12,8 @@ export interface Fault {
   readonly listing?: Listing;
   /** Replaces the ordinary start of three servers. */
   readonly start?: (lab: Lab) => Promise<unknown>;
-  /** Set if the round must have no load. */
-  readonly isIdle?: boolean;
+  /** Whether the round must have load, or must have none. By default, the seed decides. */
+  readonly isBusy?: boolean;
   /** The finding that names this fault, which counts even if the oracle can't see the cause. */
   readonly rule?: string;
   /** Set if it begins and ends while the checks watch, rather than before they start. */
@@ -195,7 +195,13 @@ export const PASSING = {
     apply: (lab, ...two) => Promise.all(two.map((n) => lab.kill(n))),
     repair: (lab, ...two) => Promise.all(two.map((n) => lab.start(n))),
   },
-  'passing slow disks': { isMidCheck: true, apply: delayDisks(700), repair: delayDisks(0) },
+  // A slow disk that nobody writes to does no harm, and leaves no trace.
+  'passing slow disks': {
+    isMidCheck: true,
+    isBusy: true,
+    apply: delayDisks(700),
+    repair: delayDisks(0),
+  },
 } satisfies Record<string, Fault>;
 
 async function restartGently(lab: Lab, n: number): Promise<void> {
@@ -272,7 +278,7 @@ export const ROUTINE = {
     },
   },
   // Longer than any of the servers' timeouts for each other.
-  idle: { isIdle: true, apply: () => sleep(15_000) },
+  idle: { isBusy: false, apply: () => sleep(15_000) },
 } satisfies Record<string, Fault>;
 
 export type FaultName = keyof (typeof FAULTS & typeof SLOW & typeof PASSING & typeof ROUTINE);
