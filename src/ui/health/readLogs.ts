@@ -112,6 +112,8 @@ async function askCommand(
     ],
   });
   if (value === '') return undefined;
+  // A suggestion needs editing, but what the user has typed is ready.
+  if (!commands.includes(value) && validateSavedCommand(value) === undefined) return value;
   const prompt = l10n.t(
     'Enter a command that doesn’t prompt for a password. It can contain {0}.',
     '{host} {id}',

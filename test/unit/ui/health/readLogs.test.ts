@@ -47,3 +47,11 @@ it('keeps the saved command until another one works', async () => {
   expect((await read([SUGGESTION, { type: TYPO }], true)).notices).toHaveLength(1);
   expect((await read([])).notices).toEqual([]);
 });
+
+it('runs a command that was typed into the list, unless it needs correcting', async () => {
+  const { setting, read } = setUp('typed');
+  await read([{ type: WORKING }]);
+  expect(setting.read()).toBe(WORKING);
+  const { prefilled } = await read([{ type: 'cat "{host}' }, { type: WORKING }], true);
+  expect(prefilled).toEqual(['cat "{host}']);
+});
