@@ -64,7 +64,16 @@ export function explainSessionError(
 ): FailureReason {
   if (state && 'failure' in state) {
     const { reason, advice } = describeFailure(state.failure);
-    // The server has reported its status at this address, so only its log can explain an unknown error.
+    // A server has reported its status at this address, so there is a quorum, and only its log can
+    // explain an unknown error.
+    if (state.failure.kind === 'hungUp') {
+      return {
+        reason,
+        advice: l10n.t(
+          'If it is a load balancer, a server behind it may not be serving. Otherwise, it may have too many connections from this address.',
+        ),
+      };
+    }
     return state.failure.kind === 'other' ? { reason } : { reason, advice };
   }
   const name = displayName(address);
