@@ -13,7 +13,7 @@ import { formatTime } from '../../common/time';
 import type { Finding, LogQuote, NotChecked, RemedyStep, Report } from '../../findings/finding';
 import { mergeReports } from '../../findings/report';
 import { mergeSteps } from '../../findings/rule';
-import { CRASH_LOOP_STARTS, EVENT_MS } from '../../findings/thresholds';
+import { CRASH_LOOP_STARTS, EVENT_MS, SUSTAINED_SAMPLES } from '../../findings/thresholds';
 import { displayName } from '../../znodes/displayName';
 import { modelEnsemble, presenceOf } from '../monitoring/ensembleModel';
 import type { EnsembleSample } from '../monitoring/ensembleSample';
@@ -65,13 +65,7 @@ export function reportLogs(scanned: readonly ScannedLog[], live?: LiveReport): R
       const isEnding = one === ending.cause || root.includes(one);
       if (!isEnding && endsOnRecovery(message) && (isServer || (hasOutage && isSymptom(one))))
         return [];
-      const isNote =
-        live &&
-        isServer &&
-        !isEnding &&
-        !isLasting(message) &&
-        // Often, nothing else shows that clients are being turned away.
-        message.rule !== 'connection-limit';
+      const isNote = live && isServer && !isEnding && !isLasting(message) && !turnsClientsAway(one);
       return { ...one, ending, isNote };
     }),
   );
@@ -129,6 +123,10 @@ const isOutage = (finding: Finding): boolean =>
   finding.isOutage === true && finding.severity !== 'info';
 
 const isSymptom = ({ message }: LogSighting): boolean => message.kind === 'symptom';
+
+/** Often, only the log shows this. A single oversized request may be someone's experiment. */
+const turnsClientsAway = ({ message: { rule }, count }: LogSighting): boolean =>
+  rule === 'connection-limit' || (rule === 'oversized' && count >= SUSTAINED_SAMPLES);
 
 const byRank = (a: LogSighting, b: LogSighting): number => a.rank - b.rank;
 

@@ -306,6 +306,8 @@ describe('with a connection', () => {
     [[], ['9 ERROR Digests are not matching', ...run(5)]],
     [[], times(12, '9 WARN Len error 1195725856')],
     [[], times(5, '9 INFO Expiring session 0x1')],
+    [[], times(2, '9 WARN Len error 1500000')],
+    [['warning oversized'], times(3, '9 WARN Len error 1500000')],
     [['error tls-mismatch'], times(10, '9 ERROR NotSslRecordException')],
     [['error digest-mismatch'], ['9 ERROR Digests are not matching']],
     [['warning disk-full'], ['9 ERROR No space left on device']],
@@ -320,6 +322,11 @@ describe('with a connection', () => {
     [[], 'Too many open files'],
   ])('finds %j in a run that logged “%s” hours ago', (expected, text) => {
     expect(problems(check(serverLog(...run(20_000), `10000 ERROR ${text}`)))).toEqual(expected);
+  });
+
+  it('does not warn of oversized requests that ended hours ago', () => {
+    const text = serverLog(...run(20_000), ...times(3, '10000 WARN Len error 1500000'));
+    expect(problems(check(text))).toEqual([]);
   });
 
   it('explains why no server responds, long after it stopped', () => {
