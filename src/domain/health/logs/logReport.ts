@@ -65,7 +65,14 @@ export function reportLogs(scanned: readonly ScannedLog[], live?: LiveReport): R
       const isEnding = one === ending.cause || root.includes(one);
       if (!isEnding && endsOnRecovery(message) && (isServer || (hasOutage && isSymptom(one))))
         return [];
-      const isNote = live && isServer && !isEnding && !isLasting(message) && !turnsClientsAway(one);
+      const isNote =
+        live &&
+        isServer &&
+        !isEnding &&
+        !isLasting(message) &&
+        !turnsClientsAway(one) &&
+        // Either alone may be harmless: a lagging server, or a port that now leads elsewhere.
+        !(message.rule === 'client-ahead' && seen.some(({ rule }) => rule === 'data-vanished'));
       return { ...one, ending, isNote };
     }),
   );

@@ -329,6 +329,13 @@ describe('with a connection', () => {
     expect(problems(check(text))).toEqual([]);
   });
 
+  it('takes a client that is ahead for a fault only if data has vanished too', () => {
+    const text = serverLog(...run(600), '9 INFO Refusing session request as it has seen zxid 0x9');
+    const vanished = { ...down, rule: 'data-vanished', severity: 'info', remedy: [] } as const;
+    expect(problems(check(text))).toEqual([]);
+    expect(problems(check(text, [vanished]))).toEqual(['error client-ahead']);
+  });
+
   it('explains why no server responds, long after it stopped', () => {
     const silent = {
       system: 'zookeeper',
