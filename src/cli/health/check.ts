@@ -1,4 +1,3 @@
-import { createReadStream } from 'node:fs';
 import { messageOf } from '../../base/assert';
 import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
@@ -40,7 +39,7 @@ import {
   type CheckResult,
   runCheck,
 } from '../../services/health/check/runCheck';
-import { scanLog } from '../../services/health/check/scanLog';
+import { readLogFile, scanLog } from '../../services/health/check/scanLog';
 import { reportServerLogs, type ServerLogs } from '../../services/health/check/serverLogs';
 import { addLimits, type CheckWithLimits } from '../../services/health/limits/addLimits';
 import { isCleartext, type PrometheusOptions } from '../../services/health/limits/prometheusClient';
@@ -418,7 +417,7 @@ async function readLogFiles(files: readonly string[]): Promise<ScannedLog[]> {
     try {
       const isStdin = file === '-';
       logs.push(
-        await scanLog(isStdin ? 'stdin' : file, isStdin ? process.stdin : createReadStream(file)),
+        await scanLog(isStdin ? 'stdin' : file, isStdin ? process.stdin : readLogFile(file)),
       );
     } catch (cause) {
       throw new UserError(describeReadError(file, cause), { cause });

@@ -1,9 +1,8 @@
-import { createReadStream } from 'node:fs';
 import * as l10n from '../../base/l10n';
 import { commaList, sentences } from '../../domain/common/joinText';
 import { describeLastLines } from '../../domain/health/logs/logReport';
 import { needsApproval } from '../../domain/znodes/connection/workspaceRules';
-import { scanLog } from '../../services/health/check/scanLog';
+import { readLogFile, scanLog } from '../../services/health/check/scanLog';
 import { validateSavedCommand } from '../../services/health/check/serverCommand';
 import {
   findLogOrigin,
@@ -54,7 +53,7 @@ export async function readConnectionLogs(
     continueWithoutBox();
     const logs = await ui.progress(progress, (signal) =>
       Promise.all(
-        files.map(toLocalPath).map((path) => scanLog(path, createReadStream(path), { signal })),
+        files.map(toLocalPath).map((path) => scanLog(path, readLogFile(path), { signal })),
       ),
     );
     return { logs, gaps: [] };

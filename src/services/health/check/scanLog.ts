@@ -1,3 +1,5 @@
+import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { pipeline, Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -7,6 +9,16 @@ import { LogScanner, type ScannedLog } from '../../../domain/health/logs/logScan
 
 /** The most text that is scanned without letting other work run: a few milliseconds' worth. */
 const SLICE_BYTES = 1 << 16;
+
+/**
+ * Streams a file up to its present size, because a failing server can log faster than we scan.
+ * A pipe has no size, and is read to its end.
+ */
+export async function* readLogFile(path: string): AsyncGenerator<Uint8Array> {
+  const found = await stat(path);
+  const end = found.isFile() && found.size > 0 ? found.size - 1 : Infinity;
+  yield* createReadStream(path, { end });
+}
 
 /**
  * Scans a log as a stream. It may be gzipped, and in UTF-8 or UTF-16; invalid UTF-8 is tolerated.

@@ -1,4 +1,3 @@
-import { createReadStream } from 'node:fs';
 import { basename } from 'node:path';
 import { Readable } from 'node:stream';
 import * as vscode from 'vscode';
@@ -11,7 +10,7 @@ import { reportLogs } from '../../../domain/health/logs/logReport';
 import { displayName } from '../../../domain/znodes/displayName';
 import type { ZPath } from '../../../domain/znodes/path';
 import { checkApplications } from '../../../services/health/check/checkApplications';
-import { scanLog } from '../../../services/health/check/scanLog';
+import { readLogFile, scanLog } from '../../../services/health/check/scanLog';
 import { findOwner } from '../../../services/health/monitor/owner';
 import { chrootOf } from '../../../zk/api/connectString';
 import { RateLimiter } from '../../../zk/api/rateLimiter';
@@ -189,7 +188,7 @@ async function chooseLogs({ ui }: Services, title: string): Promise<LogChoice> {
 }
 
 const openSource = ({ uri, text }: LogSource): AsyncIterable<Uint8Array> =>
-  text === undefined ? createReadStream(toLocalPath(uri)) : Readable.from([Buffer.from(text)]);
+  text === undefined ? readLogFile(toLocalPath(uri)) : Readable.from([Buffer.from(text)]);
 
 async function fromFile(uri: vscode.Uri): Promise<LogChoice> {
   const name = basename(uri.path);
