@@ -48,8 +48,8 @@ const MAX_STATS = 100;
 const MAX_NAMES = 2_000;
 
 /**
- * Creates a `ZkClient` built on `node-zookeeper-client`, with our engine replacing the package's
- * connection layer.
+ * Creates a `ZkClient` on our own engine. `node-zookeeper-client` only checks the arguments of a few
+ * calls on their way there.
  *
  * - `exists`, `getData`, `getChildren` and `delete` go through the package.
  * - `create`, `setData`, `getAcl` and `setAcl` bypass it. It lacks container and TTL znodes, turns
