@@ -80,7 +80,8 @@ export function Inputs({ groups, more, preview, goTo }: InputsProps) {
         inputs: group.inputs.filter(({ path }) => isFoldedInput(path) === isFolded),
       }))
       .filter(({ inputs }) => inputs.length > 0);
-  const [shown, folded] = [select(false), select(true)];
+  const shown = select(false);
+  const folded = select(true);
   const action = (path: string, title: string) =>
     path === 'ensemble' ? (
       <AddInput more={more} goTo={goTo} />

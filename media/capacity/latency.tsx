@@ -25,7 +25,9 @@ export function Latency({ title, summary, explanation, isTested, points }: Repor
 function toChart(points: ReportLatency['points']): LineChartData {
   const xs = points.map(({ factor }) => factor);
   const read = (name: keyof (typeof points)[number]) => points.map((point) => point[name]);
-  const [median, p99, estimate] = [read('median'), read('p99'), read('estimate')];
+  const median = read('median');
+  const p99 = read('p99');
+  const estimate = read('estimate');
   // An overloaded last step would flatten all the others.
   const typical = p99.toSorted((a, b) => a - b)[(p99.length - 1) >> 1] ?? 0;
   const top = Math.max(

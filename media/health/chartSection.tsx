@@ -43,7 +43,8 @@ export function ChartSection({ hasPrometheus, history }: ChartSectionProps) {
   const reply = history?.minutes === span ? history : undefined;
   const stored = useMemo(() => {
     if (!reply?.charts) return undefined;
-    const [servers, rows] = [reply.charts.series, unpackRows(reply.charts.rows)];
+    const servers = reply.charts.series;
+    const rows = unpackRows(reply.charts.rows);
     const shownCharts = findChartsWithData(health.charts, rows, servers.length);
     return { servers, rows, markers: [], shownCharts };
   }, [reply, health.charts]);

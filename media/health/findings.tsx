@@ -15,8 +15,10 @@ import { ActionButton, Copyable } from './controls';
 
 /** Further rows are folded, so that the first screen stays short. */
 const FIRST_ROWS = 4;
-/** How many znodes a finding lists at first, and how many each click adds. */
-const [FIRST_PATHS, MORE_PATHS] = [2, 50];
+/** How many znodes a finding lists at first. */
+const FIRST_PATHS = 2;
+/** How many znodes each click adds to the list. */
+const MORE_PATHS = 50;
 
 type Group = readonly [Finding, ...Finding[]];
 

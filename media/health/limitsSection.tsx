@@ -140,7 +140,8 @@ function LimitFigure({ title, chart }: Props) {
 
 function toForecastChart({ title, chart }: Props): LineChartData {
   const { unit, history, maxGapMs, band, limit } = chart;
-  const [xs, ys] = [history.map(({ at }) => at), history.map(({ value }) => value)];
+  const xs = history.map(({ at }) => at);
+  const ys = history.map(({ value }) => value);
   const highest = Math.max(...ys, ...band.map(({ high }) => high));
   const ceiling = limit !== undefined && limit <= MAX_LIMIT_RATIO * highest ? limit : highest;
   const followsGap = (at: number): boolean => (xs[at] ?? 0) - (xs[at - 1] ?? 0) > maxGapMs;

@@ -32,7 +32,8 @@ export function layOutArcs({ now, after }: RingSnapshot, { all }: Distribution):
       moved: after ? listMoved(now, after) : [],
     };
   }
-  const [owned, moved]: [Arc[], Arc[]] = [[], []];
+  const owned: Arc[] = [];
+  const moved: Arc[] = [];
   let remaining = sum(all, ({ gain }) => gain);
   for (const { index, after: share, gain } of all) {
     const from = owned.at(-1)?.to ?? 0;

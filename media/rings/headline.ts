@@ -49,7 +49,8 @@ function describeKey(
   { key: whole, answer, owner, movesTo, others, partition }: RingTypedKey,
 ): Headline {
   const nameOf = (server: number): string => byIndex[server]?.name ?? l10n.t('nobody');
-  const [key, part] = [shorten(whole, MAX_KEY_LENGTH), byIndex[movesTo ?? owner]];
+  const key = shorten(whole, MAX_KEY_LENGTH);
+  const part = byIndex[movesTo ?? owner];
   const facts = [
     movesTo !== undefined && l10n.t('instead of {0}', nameOf(owner)),
     part?.server.shard && describeLeader(part.server.shard),

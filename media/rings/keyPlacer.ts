@@ -336,7 +336,8 @@ export class KeyPlacer {
     const { owners, ownersAfter, keys } = this;
     const sums = newSums(servers);
     const sumsAfter = ownersAfter && newSums(servers);
-    const [gains, losses] = [zeros(servers), zeros(servers)];
+    const gains = zeros(servers);
+    const losses = zeros(servers);
     let moved = 0;
     for (let i = 0; i < keys.count; i++) {
       const load = shareAt(i);
@@ -400,7 +401,8 @@ function placeAll(
       continue;
     }
     const hash = placement.hashInto(key);
-    const [hi, lo] = [hash[0] ?? 0, hash[1] ?? 0];
+    const hi = hash[0] ?? 0;
+    const lo = hash[1] ?? 0;
     const isHashed = !placement.skips(key) && placement.decidesByHash;
     const owner = isHashed ? placement.lookup.find(hi, lo) : placement.ownerOf(key);
     into.owners[i] = rows[owner] ?? -1;

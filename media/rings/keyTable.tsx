@@ -18,7 +18,8 @@ export function KeyTable({ summary }: { readonly summary: KeySummary }) {
   const [wantsMoved, setWantsMoved] = useState(false);
   const timer = useRef(0);
   const view = useRowWindow(matching);
-  const [movedOnly, server] = [wantsMoved && after !== undefined, selected?.index];
+  const movedOnly = wantsMoved && after !== undefined;
+  const server = selected?.index;
   useEffect(() => {
     requestRows({
       from: view.first,

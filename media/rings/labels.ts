@@ -51,7 +51,8 @@ export function abbreviateName(name: string, names: readonly string[], limit: nu
     (length) => Math.abs(length - kept / 2),
   );
   for (const length of heads) {
-    const [head, tail] = [cut(0, length), cut(letters.length - kept + length)];
+    const head = cut(0, length);
+    const tail = cut(letters.length - kept + length);
     if (!others.some((other) => other.startsWith(head) && other.endsWith(tail)))
       return `${head}…${tail}`;
   }

@@ -5,8 +5,12 @@ import { useRing } from './context';
 import { spreadLabels } from './labels';
 import { fit, fitName, measureWidth } from './ringTexts';
 
-/** Half of the strip's width, the height of a name, and its distance from the strip, in pixels. */
-const [HALF, ROW, INDENT] = [8, 17, 26];
+/** Half of the strip's width, in pixels. */
+const HALF = 8;
+/** The height of a name, in pixels. */
+const ROW = 17;
+/** The distance between a name and the strip, in pixels. */
+const INDENT = 26;
 /** A fraction of the strip. */
 const KEY_GAP = 0.04;
 /** Labels are narrower than the semibold text that `measureWidth` assumes. */
@@ -29,7 +33,9 @@ interface MagnifierProps {
 export function Magnifier({ name, neighborhood, radius, dot }: MagnifierProps) {
   const { parts } = useRing();
   const { kind, key, marks, owner, previousOwner } = neighborhood;
-  const [x, top, length] = [-0.48 * radius, -0.56 * radius, 1.24 * radius];
+  const x = -0.48 * radius;
+  const top = -0.56 * radius;
+  const length = 1.24 * radius;
   // Both sides step back equally from the key, so that its dot covers no point.
   const widen = (at: number) => at + (kind === 'points' ? KEY_GAP * Math.sign(at - key.at) : 0);
   const ends = [key.at, ...marks.flatMap(({ at, until = at }) => [at, until])].map(widen);
@@ -110,7 +116,8 @@ function findReach({ kind, marks, owner, isNearest }: Neighborhood): [number, nu
 
 /** The two tangents from the dot to the lens. */
 function beamPath([x, y]: readonly [number, number], radius: number): string {
-  const [angle, spread] = [Math.atan2(x, -y), Math.acos(radius / Math.hypot(x, y))];
+  const angle = Math.atan2(x, -y);
+  const spread = Math.acos(radius / Math.hypot(x, y));
   const touch = (side: number): string => pointRadial(angle + side * spread, radius).join();
   return `M${touch(-1)}L${x},${y}L${touch(1)}`;
 }

@@ -141,7 +141,9 @@ function receiveSnapshot(next: RingSnapshot): void {
     !!snapshot && !!pick(next) && JSON.stringify(pick(snapshot)) !== JSON.stringify(pick(next));
   if (isNew(({ choices }) => choices.keys)) latest = next.after ? 'change' : 'load';
   if (isNew(({ choices }) => choices.whatIf) || isNew(({ change }) => change)) latest = 'change';
-  [snapshot, parts, colors] = [next, undefined, assignColors(next.servers, colors)];
+  colors = assignColors(next.servers, colors);
+  snapshot = next;
+  parts = undefined;
   placeKeys(next);
   const summary = state.summary?.counts.length === next.servers.length ? state.summary : undefined;
   update({ summary });

@@ -8,15 +8,17 @@ const SCALE = 2;
 const BOTTOM_MARGIN = 12;
 /** CSS properties that must be inlined in a standalone SVG file. */
 const STYLES = [
-  ...['fill', 'stroke', 'stroke-width', 'stroke-dasharray', 'opacity'],
-  ...[
-    'font-size',
-    'font-style',
-    'font-weight',
-    'text-anchor',
-    'dominant-baseline',
-    'text-decoration',
-  ],
+  'fill',
+  'stroke',
+  'stroke-width',
+  'stroke-dasharray',
+  'opacity',
+  'font-size',
+  'font-style',
+  'font-weight',
+  'text-anchor',
+  'dominant-baseline',
+  'text-decoration',
 ];
 
 /**

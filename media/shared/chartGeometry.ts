@@ -177,7 +177,8 @@ export function tracePath({ xs, ys, followsGap }: ChartPoints, x: Scale, y: Scal
     if (Number.isNaN(valueAt(at))) continue;
     if (!continues(at)) path += `M${place(at)}`;
     const end = x(xs[at] ?? 0) + BUCKET_WIDTH;
-    let [min, max] = [at, at];
+    let min = at;
+    let max = at;
     while (continues(at + 1) && x(xs[at + 1] ?? 0) < end) {
       at++;
       if (valueAt(at) < valueAt(min)) min = at;

@@ -1,11 +1,11 @@
+// The building blocks of every page.
+
 import { area, curveMonotoneX, extent, line, scaleLinear } from 'd3';
 import type { ComponentChildren, ComponentProps } from 'preact';
 import { useState } from 'preact/hooks';
 import * as l10n from '../../src/base/l10n';
 import { openSections } from './host';
 import './components.css';
-
-// The building blocks of every page.
 
 export type PageTone = 'healthy' | 'info' | 'unknown' | 'warning' | 'error';
 

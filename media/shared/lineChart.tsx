@@ -27,7 +27,9 @@ interface LineChartProps {
 }
 
 const DASHES = ['none', '7 5', '2 5', '9 5 2 5', '4 4', '14 5'];
-const [TOP, BOTTOM, LABEL_HEIGHT] = [8, 22, 18];
+const TOP = 8;
+const BOTTOM = 22;
+const LABEL_HEIGHT = 18;
 
 /**
  * A line chart that can be read with the pointer, the keyboard or a screen reader. Names and values
@@ -183,7 +185,8 @@ function drawPlot(data: LineChartData, width: number) {
     );
   };
   // The nested SVG clips the lines to the plot area.
-  const [clipWidth, clipHeight] = [right - left + 2, bottom + 2];
+  const clipWidth = right - left + 2;
+  const clipHeight = bottom + 2;
   const plot = (
     <>
       {yTicks.map(({ value, text }) => (

@@ -17,8 +17,17 @@ const VSCE = '@vscode/vsce@3.9.2';
 
 /** The files needed for packaging. They are copied because tests may be using the project's `dist`. */
 const SOURCES = [
-  ...['src', 'media', 'l10n', 'scripts/release', 'package.json', 'CHANGELOG.md', 'LICENSE'],
-  ...['package.nls.json', 'package.nls.zh-cn.json', 'esbuild.mjs', 'tsconfig.json'],
+  'src',
+  'media',
+  'l10n',
+  'scripts/release',
+  'package.json',
+  'CHANGELOG.md',
+  'LICENSE',
+  'package.nls.json',
+  'package.nls.zh-cn.json',
+  'esbuild.mjs',
+  'tsconfig.json',
   '.vscodeignore',
 ];
 /** The files of the npm package, and where the production build has them. */

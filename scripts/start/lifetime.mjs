@@ -84,7 +84,8 @@ export class Lifetime {
 
 /** Resolves when npm, which runs this script through a shell, has exited. */
 async function waitForNpmExit() {
-  const [shell, npm] = [process.ppid, await readParentPid(process.ppid)];
+  const shell = process.ppid;
+  const npm = await readParentPid(process.ppid);
   while (process.ppid === shell && (await readParentPid(shell)) === npm) {
     await sleep(500, undefined, { ref: false });
   }

@@ -1,3 +1,8 @@
+/*
+ * Adapts our command definitions to commander, which collects the values and lays out the help.
+ * Its own texts are English only, so they are replaced here. `habits/` reads the words first.
+ */
+
 import { Argument, Command, CommanderError, Help, Option } from 'commander';
 import { version } from '../../package.json';
 import * as l10n from '../base/l10n';
@@ -15,11 +20,6 @@ import {
   type OptionSpec,
   UsageError,
 } from './shared/command';
-
-/*
- * Adapts our command definitions to commander, which collects the values and lays out the help.
- * Its own texts are English only, so they are replaced here. `habits/` reads the words first.
- */
 
 /** A valid command line: a command to run, or a text to print, such as the help. */
 export type Invocation =

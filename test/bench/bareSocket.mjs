@@ -6,9 +6,14 @@
 
 import { connect } from 'node:net';
 
-const [ZNODES_PER_REQUEST, IN_FLIGHT] = [60, 8];
-const [GET_DATA, GET_CHILDREN, MULTI_READ] = [4, 8, 22];
-const [REPLY_HEADER, STEP_HEADER, STAT] = [16, 9, 68];
+const ZNODES_PER_REQUEST = 60;
+const IN_FLIGHT = 8;
+const GET_DATA = 4;
+const GET_CHILDREN = 8;
+const MULTI_READ = 22;
+const REPLY_HEADER = 16;
+const STEP_HEADER = 9;
+const STAT = 68;
 
 const [port, top = '/'] = process.argv.slice(2);
 const socket = connect(Number(port), '127.0.0.1').setNoDelay();

@@ -89,7 +89,8 @@ it('exports, compares and imports 200,000 znodes', async () => {
   for (const { args, lines, cpu, memory } of commands) {
     const { cpuMicroseconds, peakMB } = await zkw(lines, ...args);
     const row = { what: `zkw ${args[0]}`, against: 'zkw ls -R' };
-    const [ours, theirs] = [cpuMicroseconds / ZNODES, listing.cpuMicroseconds / ZNODES];
+    const ours = cpuMicroseconds / ZNODES;
+    const theirs = listing.cpuMicroseconds / ZNODES;
     record({ ...row, unit: 'µs CPU/znode', ours, theirs, target: cpu });
     record({ ...row, unit: 'MB at peak', ours: peakMB, theirs: listing.peakMB, target: memory });
   }

@@ -75,7 +75,8 @@ function writeSnapshot(folder: string): void {
     w.string(path);
     w.bytes(Buffer.alloc(bytes, 'x'));
     w.long(-1n);
-    const [created, time] = [++zxid, BigInt(Date.now())];
+    const created = ++zxid;
+    const time = BigInt(Date.now());
     for (const value of [created, created, time, time]) w.long(value);
     for (let i = 0; i < 3; i++) w.int(0);
     w.long(0n);

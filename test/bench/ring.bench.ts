@@ -57,7 +57,8 @@ async function openRing(servers: number) {
 }
 
 it('draws 160,000 virtual nodes nearly as fast as 1,600', async () => {
-  const [small, large] = [await openRing(10), await openRing(1_000)];
+  const small = await openRing(10);
+  const large = await openRing(1_000);
   for (const [action, script, rounds] of [
     ['redraw', DRAW, 15],
     ['hover over', HOVER, 3],

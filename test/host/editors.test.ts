@@ -131,7 +131,8 @@ describe('znodes in editors', () => {
 
   it('opens JSON up to 1 MiB in full and never treats a preview as JSON', async () => {
     const routes = (count: number) => JSON.stringify(Array(count).fill('/a/route'), null, 1);
-    const [medium, huge] = [routes(68_000), routes(100_000)];
+    const medium = routes(68_000);
+    const huge = routes(100_000);
     for (const path of effort(['/routes.json'], ['/routes.json', '/routes'])) {
       await zookeeper.kazoo.create(path, medium);
       const document = await open(path);

@@ -54,7 +54,9 @@ export interface FakeServer {
   stop(): void;
 }
 
-const [GET_DATA, PING, NO_NODE] = [4, 11, -101];
+const GET_DATA = 4;
+const PING = 11;
+const NO_NODE = -101;
 
 /**
  * Starts a server with scripted replies. It handles pings and the ClickHouse Keeper probe itself,
@@ -80,7 +82,8 @@ export async function startFakeServer(script: {
         else connection.sendHandshake(0x1234n);
         return;
       }
-      const [xid, type] = [body.int(), body.int()];
+      const xid = body.int();
+      const type = body.int();
       if (type === PING) connection.reply(xid);
       else if (type === GET_DATA && isKeeperProbe(buffer, start, end))
         connection.reply(xid, NO_NODE);

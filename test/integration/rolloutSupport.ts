@@ -47,10 +47,13 @@ export async function startWorkload(connectString: string): Promise<Workload> {
   await expect.poll(() => holder.hasLock(), { timeout: 30_000 }).toBe(true);
   const ledger: string[] = [];
   const epochs = new Set<number>();
-  let [isWriting, longestStallMs] = [true, 0];
+  let isWriting = true as boolean;
+  let longestStallMs = 0;
   const writing = (async () => {
+    let last = performance.now();
+    let isLast = false;
     // The last write begins after `verify`, so that a stall at the end counts.
-    for (let [count, last, isLast] = [0, performance.now(), false]; !isLast; count++) {
+    for (let count = 0; !isLast; count++) {
       isLast = !isWriting;
       try {
         await client.create(`${root}/${count}` as ZPath, new Uint8Array());

@@ -1,3 +1,5 @@
+// `npm run pictures` captures the manual's screenshots from the sample, so they stay accurate.
+
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -16,8 +18,6 @@ import { cleanUpAfterFailures } from '../ui/support/failures';
 import { openSample, type Sample } from '../ui/support/sample';
 import { unfold } from '../ui/support/sections';
 import type { Workbench } from '../ui/support/workbench';
-
-// `npm run pictures` captures the manual's screenshots from the sample, so they stay accurate.
 
 /** The Marketplace does not accept SVG icons. */
 it('renders the extension icon', async () => {

@@ -55,7 +55,8 @@ function chooser(policy: BalancingPolicy, servers: number, random: Random) {
       case 'roundRobin':
         return turn++ % servers;
       case 'twoChoices': {
-        const [a, b] = [any(), any()];
+        const a = any();
+        const b = any();
         return lengthOf(a) <= lengthOf(b) ? a : b;
       }
       case 'shortest': {
@@ -63,7 +64,10 @@ function chooser(policy: BalancingPolicy, servers: number, random: Random) {
         let min = lengthOf(best);
         for (let i = 0; i < servers && min > 0; i++) {
           const length = lengthOf(i);
-          if (length < min) [best, min] = [i, length];
+          if (length < min) {
+            best = i;
+            min = length;
+          }
         }
         return best;
       }

@@ -10,7 +10,8 @@ export function durations(mean: number, scv: number, random: Random): () => numb
   if (scv === 1) return () => -mean * Math.log(random());
   if (scv < 1) return gamma(1 / scv, mean * scv, random);
   const pFast = (1 + Math.sqrt((scv - 1) / (scv + 1))) / 2;
-  const [short, long] = [mean / (2 * pFast), mean / (2 * (1 - pFast))];
+  const short = mean / (2 * pFast);
+  const long = mean / (2 * (1 - pFast));
   return () => -(random() < pFast ? short : long) * Math.log(random());
 }
 

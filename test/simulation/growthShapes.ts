@@ -28,20 +28,20 @@ export const GROWTH_SHAPES: Readonly<Record<string, (between: Between) => Curve>
     return (day) => SHAPE_LIMIT ** (day / days);
   },
   accelerating: (between) => {
-    const [constant, share] = [between(6, 25), between(0.3, 0.6)];
+    const constant = between(6, 25);
+    const share = between(0.3, 0.6);
     return (day) => 1 + share * (Math.exp(day / constant) - 1);
   },
   flat: () => () => 1,
   step: (between) => {
-    const [when, size] = [between(-70, -3), between(0.1, 0.5)];
+    const when = between(-70, -3);
+    const size = between(0.1, 0.5);
     return (day) => (day > when ? 1 : 1 - size);
   },
   'linear-and-step': (between) => {
-    const [line, when, size] = [
-      leak(Infinity, between(90, 150)),
-      between(-60, -5),
-      between(-0.3, 0.25),
-    ];
+    const line = leak(Infinity, between(90, 150));
+    const when = between(-60, -5);
+    const size = between(-0.3, 0.25);
     return (day) => line(day) - (day > when ? 0 : size);
   },
   'weekly-cleanup': (between) => {
@@ -49,11 +49,13 @@ export const GROWTH_SHAPES: Readonly<Record<string, (between: Between) => Curve>
     return (day) => 0.8 + 0.4 * tooth(day, 7, phase);
   },
   'regular-cleanup': (between) => {
-    const [period, phase] = [between(4, 31), between(0, 1)];
+    const period = between(4, 31);
+    const phase = between(0, 1);
     return (day) => 0.6 + 0.6 * tooth(day, period, phase);
   },
   'leak-and-restarts': (between) => {
-    const [period, phase] = [between(5, 12), between(0, 1)];
+    const period = between(5, 12);
+    const phase = between(0, 1);
     return (day) => 0.7 + (day > -30 ? 0.04 * period * tooth(day, period, phase) : 0);
   },
   'linear-and-spikes': (between) => {
@@ -62,7 +64,9 @@ export const GROWTH_SHAPES: Readonly<Record<string, (between: Between) => Curve>
     return (day) => 1 + 0.006 * day + (spikeOn(day) ?? 0);
   },
   'cleanup-falls-behind': (between) => {
-    const [line, period, phase] = [leak(Infinity, between(80, 150)), between(5, 20), between(0, 1)];
+    const line = leak(Infinity, between(80, 150));
+    const period = between(5, 20);
+    const phase = between(0, 1);
     return (day) => line(day) + 0.3 * (tooth(day, period, phase) - 0.5);
   },
   'leak-since-yesterday': (between) => leak(between(1.5, 2.5), between(3, 5)),
@@ -72,7 +76,8 @@ export const GROWTH_SHAPES: Readonly<Record<string, (between: Between) => Curve>
     return leak(since, since * between(0.8, 2));
   },
   'cleanup-died': (between) => {
-    const [since, days] = [between(14, 25), between(18, 25)];
+    const since = between(14, 25);
+    const days = between(18, 25);
     return (day) => 1 + ((day > -since ? day : 7 * tooth(day + since, 7, 0) - since) * ROOM) / days;
   },
   'leak-fixed': (between) => {
@@ -84,15 +89,18 @@ export const GROWTH_SHAPES: Readonly<Record<string, (between: Between) => Curve>
     return (day) => (day > -since ? 1 : 1.45 + (day + since) * 0.012);
   },
   'regular-steps': (between) => {
-    const [period, phase] = [between(7, 29), between(0, 1)];
+    const period = between(7, 29);
+    const phase = between(0, 1);
     return (day) => 1 + (Math.floor(day / period + phase) * ROOM) / (Math.round(90 / period) - 0.3);
   },
   'nightly-batch': (between) => {
-    const [phase, days] = [between(0, 1), between(15, 40)];
+    const phase = between(0, 1);
+    const days = between(15, 40);
     return (day) => 1 + (tooth(day, 1, phase) < 1 / 24 ? ROOM * (1 + (day - days) / 130) : 0);
   },
   'weekly-batch': (between) => {
-    const [phase, days] = [between(0, 1), between(30, 60)];
+    const phase = between(0, 1);
+    const days = between(30, 60);
     return (day) => 1 + (tooth(day, 7, phase) < 1 / 56 ? ROOM * (1 + (day - days) / 160) : 0);
   },
   'load-tests': (between) => {
@@ -100,11 +108,13 @@ export const GROWTH_SHAPES: Readonly<Record<string, (between: Between) => Curve>
     return (day) => (starts.some((start) => day > start && day < start + 0.5) ? 1.4 : 1);
   },
   seasons: (between) => {
-    const [period, phase] = [between(14, 35), between(0, 7)];
+    const period = between(14, 35);
+    const phase = between(0, 7);
     return (day) => 1 + 0.15 * Math.sin((2 * Math.PI * day) / period + phase);
   },
   'leveling-off': (between) => {
-    const [middle, width] = [between(-60, -35), between(3, 8)];
+    const middle = between(-60, -35);
+    const width = between(3, 8);
     return (day) => 0.4 + 0.6 / (1 + Math.exp((middle - day) / width));
   },
   quadratic: (between) => {
@@ -112,7 +122,8 @@ export const GROWTH_SHAPES: Readonly<Record<string, (between: Between) => Curve>
     return (day) => 1 + share * ((1 + day / 90) ** 2 - 1);
   },
   'workday-leak': (between) => {
-    const [start, perDay] = [between(0, 7), between(0.008, 0.012)];
+    const start = between(0, 7);
+    const perDay = between(0.008, 0.012);
     const workdays = (day: number) => 5 * Math.floor(day / 7) + Math.min(5, 7 * tooth(day, 7, 0));
     return (day) => 1 + perDay * (workdays(day + start) - workdays(start));
   },
@@ -153,7 +164,9 @@ export function generateShape(name: string, seed: number, now: number, perDay = 
   const random = seededRandom(seed);
   const between: Between = (low, high) => low + (high - low) * random();
   const shape = GROWTH_SHAPES[name]?.(between) ?? (() => NaN);
-  const [gap, weekday, hour] = [between(-80, -30), between(0, 1), between(0, 1)];
+  const gap = between(-80, -30);
+  const weekday = between(0, 1);
+  const hour = between(0, 1);
   const curve: Curve = (day) =>
     shape(day) +
     (tooth(Math.floor(day + hour), 7, weekday) < 5 / 7 ? 0.04 : 0.01) *

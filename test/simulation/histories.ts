@@ -33,7 +33,8 @@ export function generateHistory(seed: number): GeneratedHistory {
   const rate = isGrowing ? 0.002 * 10 ** random() : 0;
   const isCompound = random() < 1 / 3;
   const cyclesScale = random() < 0.5;
-  const [daily, phase] = [sometimes(0.8, between(0.02, 0.3)), between(0, 2 * Math.PI)];
+  const daily = sometimes(0.8, between(0.02, 0.3));
+  const phase = between(0, 2 * Math.PI);
   const weekendDip = sometimes(0.6, between(0.02, 0.25));
   const steps = [0.5, 0.2].map((probability) => ({
     at: between(start, now - 2 * DAY_MS),
@@ -49,7 +50,8 @@ export function generateHistory(seed: number): GeneratedHistory {
     return 1000 * (cyclesScale ? level * (1 + cycle) : level + cycle);
   };
 
-  const [noiseSize, memory] = [between(5, 50), between(0, 0.95)];
+  const noiseSize = between(5, 50);
+  const memory = between(0, 0.95);
   const gaps = [0.6, 0.3].map((probability) => ({
     from: between(start, now),
     length: sometimes(probability, between(2, 72) * HOUR_MS),

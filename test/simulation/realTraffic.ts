@@ -20,7 +20,8 @@ export interface RealCase {
 export function readRealCases(): { leaks: RealCase[]; gauges: RealCase[] } {
   const text = gunzipSync(readFileSync('test/fixtures/real-traffic.json.gz')).toString();
   const all = Object.values(JSON.parse(text) as Record<string, (number | null)[]>);
-  const [leaks, gauges]: [RealCase[], RealCase[]] = [[], []];
+  const leaks: RealCase[] = [];
+  const gauges: RealCase[] = [];
   for (const values of all) {
     const span = (values.length - 1) / 24;
     for (let day = 21; day < Math.floor(span) - 20; day += span < 100 ? 4 : 21) {
@@ -50,7 +51,8 @@ export function readRealCases(): { leaks: RealCase[]; gauges: RealCase[] } {
 /** Returns the days until the limit by a least-squares line, as Prometheus's `predict_linear`. */
 export function predictLinear({ history, limit }: RealCase, windowDays: number): number {
   const points = history.filter(({ at }) => at > -windowDays * DAY_MS);
-  const [time, level] = [mean(points.map(({ at }) => at)), mean(points.map(({ value }) => value))];
+  const time = mean(points.map(({ at }) => at));
+  const level = mean(points.map(({ value }) => value));
   const slope =
     sumOf(points, ({ at, value }) => (at - time) * (value - level)) /
     sumOf(points, ({ at }) => (at - time) ** 2);

@@ -28,9 +28,14 @@ export function countHostTests(file) {
       count++;
       return anything;
     },
-    ...{ before: anything, after: anything, beforeEach: anything, afterEach: anything },
+    before: anything,
+    after: anything,
+    beforeEach: anything,
+    afterEach: anything,
     require: (/** @type {string} */ id) => (id === 'vscode' ? anything : createRequire(file)(id)),
-    ...{ module: {}, __filename: file, __dirname: dirname(file) },
+    module: {},
+    __filename: file,
+    __dirname: dirname(file),
   };
   compileFunction(readFileSync(file, 'utf8'), Object.keys(scope))(...Object.values(scope));
   return count;

@@ -113,11 +113,16 @@ export async function startSshServers({ hasPasswords = false } = {}) {
   const servers = await Promise.all(
     ports.map(async (port, index) => {
       const lines = [
-        ...[`Port ${port}`, 'ListenAddress 127.0.0.1', `HostKey ${file('host')}`, 'PidFile none'],
-        ...[`AuthorizedKeysFile ${file('user.pub')}`, 'StrictModes no'],
+        `Port ${port}`,
+        'ListenAddress 127.0.0.1',
+        `HostKey ${file('host')}`,
+        'PidFile none',
+        `AuthorizedKeysFile ${file('user.pub')}`,
+        'StrictModes no',
         `UsePAM ${hasPasswords && index === 1 ? 'yes' : 'no'}`,
         `PasswordAuthentication ${hasPasswords ? 'yes' : 'no'}`,
-        ...['Match User guest', `Banner ${file('banner')}`],
+        'Match User guest',
+        `Banner ${file('banner')}`,
       ];
       await writeFile(file(`sshd${index}`), `${lines.join('\n')}\n`);
       const server = new Sshd(file(`sshd${index}`), port, prefix);

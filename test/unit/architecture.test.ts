@@ -137,7 +137,8 @@ describe('architecture', () => {
 
   it('imports only from allowed layers', () => {
     const wrong = imports.filter(({ from, to }) => {
-      const [source, target] = [findLayer(from), findLayer(to)];
+      const source = findLayer(from);
+      const target = findLayer(to);
       if (source === undefined) return true;
       if (target === undefined) return to.startsWith('src/') || to.startsWith('media/');
       return source !== target && !LAYERS[source]?.includes(target);
@@ -241,6 +242,27 @@ describe('architecture', () => {
     const wrong = files.filter((file) =>
       /^export (default|let|\*)/m.test(readFileSync(join(project, file), 'utf8')),
     );
+    expect(wrong).toEqual([]);
+  });
+
+  it('assigns through a tuple literal only to swap values', () => {
+    // The lookbehinds skip type annotations.
+    const TUPLES = /(?<!:|readonly)\s\[([^,;\n]+),[^;\n]+(?<!\[)\] = \[((?:[^[\];]|\[[^[\]]*\])+)\];/g;
+    const wrong = [...files, ...sourceFiles('test')].flatMap((file) =>
+      [...readFileSync(join(project, file), 'utf8').matchAll(TUPLES)]
+        .filter(([, firstTarget = '', values = '']) => {
+          const isSwap = values.split(/,? /).slice(1).includes(firstTarget);
+          return !isSwap && !values.includes('...');
+        })
+        .map(([statement]) => `${file}: ${statement}`),
+    );
+    expect(wrong).toEqual([]);
+  });
+
+  it('keeps module comments above the imports', () => {
+    // Without a blank line after it, a comment moves with its import when the imports are sorted.
+    const ATTACHED = /(\*\/|^\/\/.*)\nimport /m;
+    const wrong = files.filter((file) => ATTACHED.test(readFileSync(join(project, file), 'utf8')));
     expect(wrong).toEqual([]);
   });
 
@@ -547,8 +569,12 @@ describe('manifest', () => {
       Commands.connectionAdd,
       Commands.dataFolderOpen,
       Commands.ensembleChangeMembers,
-      ...[Commands.showLog, Commands.help, Commands.ringOpen],
-      ...[Commands.healthShow, Commands.ensembleRebalance, Commands.ensembleRestart],
+      Commands.showLog,
+      Commands.help,
+      Commands.ringOpen,
+      Commands.healthShow,
+      Commands.ensembleRebalance,
+      Commands.ensembleRestart,
     ];
     expect(contributes.commands.filter(({ category }) => category !== '%category%')).toEqual([]);
     expect([...palette, ...free].sort()).toEqual(commands);

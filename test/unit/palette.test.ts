@@ -26,11 +26,14 @@ it('offers the other commands in a context menu, which the keyboard can open', (
     .map(({ command }) => command);
   const reachedOtherwise = [
     // VS Code's *Reopen Editor With…*
-    ...[Commands.showText, Commands.ringShowPage, PlanCommands.showPage],
+    Commands.showText,
+    Commands.ringShowPage,
+    PlanCommands.showPage,
     // VS Code's *Show Output Channels…*
     Commands.showWrites,
     // *Show History* in a row's menu, and an empty text in *Filter Children…*
-    ...[Commands.historyShowSelected, Commands.treeClearFilter],
+    Commands.historyShowSelected,
+    Commands.treeClearFilter,
     // A button on the Plan and Health pages
     PlanCommands.loadTest,
   ];

@@ -20,10 +20,12 @@ const extractPreserved = (text: string) => [...new Set(text.match(PRESERVED))].s
 function findProblems(english: Texts, translated: Texts): string[] {
   const keys = new Set([...Object.keys(english), ...Object.keys(translated)]);
   return [...keys].flatMap((key) => {
-    const [from, to] = [english[key], translated[key]];
+    const from = english[key];
+    const to = translated[key];
     if (from === undefined) return [`superfluous: ${key}`];
     if (!to) return [];
-    const [expected, actual] = [extractPreserved(from), extractPreserved(to)];
+    const expected = extractPreserved(from);
+    const actual = extractPreserved(to);
     return expected === actual ? [] : [`"${expected}" became "${actual}": ${key}`];
   });
 }

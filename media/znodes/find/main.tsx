@@ -10,8 +10,13 @@ import './find.css';
 const host = connectHost<FromFindPage, ToFindPage, FindForm>(['status', 'focus']);
 const root = document.getElementById('find') ?? document.body;
 let form: FindForm = {
-  ...{ text: '', replacement: '', include: '', exclude: '' },
-  ...{ matchCase: false, wholeWord: false, isRegex: false },
+  text: '',
+  replacement: '',
+  include: '',
+  exclude: '',
+  matchCase: false,
+  wholeWord: false,
+  isRegex: false,
   ...host.savedState(),
 };
 let status: Extract<ToFindPage, { type: 'status' }> | undefined;

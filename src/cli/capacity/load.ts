@@ -93,7 +93,8 @@ async function run(connection: string, values: OptionValues<typeof options>): Pr
     for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
       process.once(name, () => stop.abort());
     process.stdout.once('error', () => stop.abort());
-    let [second, hasFailed] = [0, false];
+    let second = 0;
+    let hasFailed = false as boolean;
     let rates: LoadRates = input;
     const show = (report: LoadReport, label?: string): void =>
       void write(
@@ -170,7 +171,13 @@ function describeRun(input: LoadInput, top: ZPath): string {
   const written = formatQuantity(log > maxLogBytes ? maxLogBytes : significant(log), BYTES);
   const load = l10n.t(
     'sessions: {0}, znodes: {1} of {2} bytes below {3}, writes: {4}, reads: {5}, for {6} s.',
-    ...[sessions, znodes, sizeBytes, top, rate(writes), rate(reads), short(seconds)],
+    sessions,
+    znodes,
+    sizeBytes,
+    top,
+    rate(writes),
+    rate(reads),
+    short(seconds),
   );
   const end =
     log > maxLogBytes

@@ -100,7 +100,8 @@ export function readLoadInput(values: LoadValues, pathBytes: number): LoadInput 
   };
   const rate = (name: keyof LoadRates): number =>
     values[name] === 'max' ? Infinity : (quantity(values, name, PER_SECOND) ?? 0);
-  const [writes, reads] = [rate('writes'), rate('reads')];
+  const writes = rate('writes');
+  const reads = rate('reads');
   if (writes + reads === 0 && hasRates(values))
     throw new UsageError(l10n.t('--writes or --reads must be more than 0'));
 

@@ -17,7 +17,10 @@ export const formatSecondHeader = (input: LoadRates): string =>
     l10n.t('second'),
     ...kindsOf(input).flatMap((kind) => [
       kind === 'reads' ? l10n.t('reads/s') : l10n.t('writes/s'),
-      ...[l10n.t('served/s'), l10n.t('mean ms'), 'p50 ms', 'p99 ms'],
+      l10n.t('served/s'),
+      l10n.t('mean ms'),
+      'p50 ms',
+      'p99 ms',
     ]),
     l10n.t('errors'),
   ]);

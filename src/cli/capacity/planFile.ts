@@ -29,7 +29,8 @@ export async function readPlanFile(path: string): Promise<string | undefined> {
  * @throws UserError unless it is at or below the plan's own folder
  */
 export async function resolvePlanFolder(path: string, input: PlanInput): Promise<string> {
-  const [root, folder] = [dirname(path), findPlanFolder(basename(path), input)];
+  const root = dirname(path);
+  const folder = findPlanFolder(basename(path), input);
   if (await leavesFolder(root, folder)) {
     throw new UserError(
       l10n.t('{0} points outside {1} through a symbolic link; nothing was written', folder, root),

@@ -231,7 +231,8 @@ function differingLines(now: string, planned: string): string[] {
     const known = new Set(others);
     return some.filter((line) => !known.has(line));
   };
-  const [old, fresh] = [linesOf(now), linesOf(planned)];
+  const old = linesOf(now);
+  const fresh = linesOf(planned);
   return [
     ...only(old, fresh).map((line) => `- ${line}`),
     ...only(fresh, old).map((line) => `+ ${line}`),

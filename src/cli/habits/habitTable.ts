@@ -1,5 +1,3 @@
-import * as l10n from '../../base/l10n';
-
 /*
  * What people type out of habit from zkCli.sh, the four-letter words, the shell, kubectl and
  * etcdctl. zkw runs a habit only if it reads or changes what the original does, and fails when that
@@ -7,6 +5,8 @@ import * as l10n from '../../base/l10n';
  * advice instead. zkw's own commands and options take precedence. Each key is a list of spellings,
  * separated by spaces.
  */
+
+import * as l10n from '../../base/l10n';
 
 /** Sentences that say what to do instead. */
 interface HabitAdvice {

@@ -11,7 +11,8 @@ export function suggestSpelling(word: string, names: readonly string[], prefix =
 function isTypo(word: string, name: string): boolean {
   let at = 0;
   while (at < word.length && word[at] === name[at]) at++;
-  const [typed, meant] = [word.slice(at), name.slice(at)];
+  const typed = word.slice(at);
+  const meant = name.slice(at);
   if (typed.charAt(1) + typed.charAt(0) + typed.slice(2) === meant) return true;
   // These are usually other words, such as `stop` and `top`, or `ln` and `ls`.
   if (at === 0 || word.length < 3) return false;

@@ -445,10 +445,8 @@ function parsePrometheusOptions(
     if (selector !== undefined) throw new UsageError(l10n.t('--selector needs --prometheus'));
     return undefined;
   }
-  const [urlProblem, selectorProblem] = [
-    validatePrometheusUrl(url),
-    validateSelector(selector ?? ''),
-  ];
+  const urlProblem = validatePrometheusUrl(url);
+  const selectorProblem = validateSelector(selector ?? '');
   if (urlProblem) {
     const hint = url.includes('@') ? ' (ZKW_PROMETHEUS_AUTH)' : '';
     throw new UsageError(`--prometheus: ${urlProblem}${hint}`);

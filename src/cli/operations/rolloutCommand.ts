@@ -118,7 +118,8 @@ export async function runRolloutCommand(
   job: RolloutJob,
 ): Promise<number> {
   const { resize, only } = job;
-  const [acts, isResize] = [values.apply || values.manual, resize !== undefined];
+  const acts = values.apply || values.manual;
+  const isResize = resize !== undefined;
   const isChosen = values.kubectl === true || values.manual || values.run !== undefined;
   const ways = isChosen ? [] : await listWays(sampler, { isResize });
   const own = ways.find((way) => way.kind === 'own');
@@ -308,7 +309,8 @@ function chooseDriver(
 }
 
 async function act(options: RolloutOptions, driver: RolloutDriver, values: RolloutValues) {
-  const [stop, abort] = [new AbortController(), new AbortController()];
+  const stop = new AbortController();
+  const abort = new AbortController();
   const interrupt = (): void => {
     if (stop.signal.aborted) return abort.abort();
     printError(l10n.t('stopping after this step; press Ctrl+C again to exit at once'));

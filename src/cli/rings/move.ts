@@ -234,7 +234,8 @@ async function moveKeys(
       keys += count;
       keyBytes += key.length;
       if (!tally.hasRepeats) tally.add(toByteString(key), count);
-      const [from, to] = [before.ownerOf(key), after.ownerOf(key)];
+      const from = before.ownerOf(key);
+      const to = after.ownerOf(key);
       if (isSameOwner(same, from, to)) return;
       movedKeys += count;
       if (json || markdown) return;

@@ -1,10 +1,11 @@
+/** Reads the sources of a ring that `zkw` shares with the ring's page: znodes and ring files. */
+
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import * as l10n from '../../base/l10n';
 import { silentLogger } from '../../base/logger';
 import { UserError } from '../../base/userError';
 import { listNames } from '../../domain/applications/common/text';
-/** Reads the sources of a ring that `zkw` shares with the ring's page: znodes and ring files. */
 import { sentences } from '../../domain/common/joinText';
 import { formatCount } from '../../domain/common/numbers';
 import type { RingChoices, RingKeySource, RingMembers } from '../../domain/rings/choices';

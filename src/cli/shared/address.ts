@@ -1,13 +1,13 @@
-import * as l10n from '../../base/l10n';
-import { type ArgumentSpec, UsageError } from './command';
-import { findNamesake, findSavedConnection, namesUnapproved } from './savedConnections';
-
 /*
  * Decides what the suffix of a typed address means, such as `/a` in `zk1:2181/a` or `prod/a`. It is
  * the path if the command's path is optional and none follows. Otherwise, it is a chroot. It never
  * stands in for a required path, because `xargs` runs its command even without input.
  * The chroot of a saved connection or of `ZKW_SERVER` is not a typed suffix.
  */
+
+import * as l10n from '../../base/l10n';
+import { type ArgumentSpec, UsageError } from './command';
+import { findNamesake, findSavedConnection, namesUnapproved } from './savedConnections';
 
 /** The servers or the name, after any URL scheme, and the rest from the first slash. */
 const PARTS = /^(?:[\w-]+:\/\/)?([^/]*)(.*)$/s;

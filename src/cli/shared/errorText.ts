@@ -1,3 +1,5 @@
+/* Errors use the extension's wording. Only the next step differs: an option instead of a button. */
+
 import { messageOf } from '../../base/assert';
 import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
@@ -12,8 +14,6 @@ import { describeError, describeWriteError } from '../../zk/api/errorText';
 import { describeFailure } from '../../zk/api/failureText';
 import type { SecretVariables } from '../../zk/engine/linkOptions';
 import { classifyError, CodedError } from './failure';
-
-/* Errors use the extension's wording. Only the next step differs: an option instead of a button. */
 
 export interface ErrorContext {
   /** The `CONNECTION` argument. */

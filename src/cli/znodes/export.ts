@@ -64,7 +64,8 @@ export const command = defineCommand({
     if (json && output !== undefined) {
       throw new UsageError(l10n.t('{0} cannot be combined with {1}', '--json', '--output'));
     }
-    let [exported, unreadable] = [0, 0];
+    let exported = 0;
+    let unreadable = 0;
     const interrupt = new AbortController();
     const ensemble = await resolveEnsemble(connection, values);
     const options: ExportOptions = {

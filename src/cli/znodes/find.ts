@@ -86,8 +86,10 @@ export const command = defineCommand({
         cutoff === undefined
           ? undefined
           : await findOldSubtrees(readTree(client, top, reading), cutoff);
-      const [old, undated] = [new Set(ages?.old), new Set(ages?.undated)];
-      let [found, leftOut] = [0, 0];
+      const old = new Set(ages?.old);
+      const undated = new Set(ages?.undated);
+      let found = 0;
+      let leftOut = 0;
       const unsearched: ZPath[] = [];
       const select = (path: ZPath): boolean => {
         if (undated.has(path)) leftOut++;

@@ -46,7 +46,8 @@ export const command = defineCommand({
   },
   examples: { 'zkw replace dev /app --text db1 db2 --dry-run': l10n.t('See what would change') },
   run({ connection, path: top, replacement }, values) {
-    const [text, isRegex] = [values.text ?? values.regex, values.regex !== undefined];
+    const text = values.text ?? values.regex;
+    const isRegex = values.regex !== undefined;
     if (!text || (isRegex && values.text !== undefined)) {
       throw new UsageError(l10n.t('choose one of {0}', '--text, --regex'));
     }

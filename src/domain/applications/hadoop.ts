@@ -104,7 +104,8 @@ async function readElection({ path }: Root, tree: ApplicationTree): Promise<Elec
     if (node && !node.value.startsWith('\n')) throw malformed(below(path, name));
     return node;
   };
-  const [lock, breadcrumb] = [await read(LOCK), await read(BREADCRUMB)];
+  const lock = await read(LOCK);
+  const breadcrumb = await read(BREADCRUMB);
   // The winner writes the breadcrumb only after it has fenced the previous node.
   const hasActive = lock !== undefined && lock.value === breadcrumb?.value;
   return { path, lock: lock?.stat, hasActive, hasBreadcrumb: breadcrumb !== undefined };

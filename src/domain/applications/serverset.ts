@@ -92,7 +92,8 @@ function parseVector({ name, data }: ChildInput, report: ReportProblem): Rule[] 
     return [];
   }
   const rules = vector.flatMap((item: unknown) => {
-    const [select, weight] = [textField(item, 'select'), field(item, 'weight')];
+    const select = textField(item, 'select');
+    const weight = field(item, 'weight');
     const isRule = /^(?:inet|member|shard)=[^/|]+$/.test(select ?? '') && isWeight(weight);
     return isRule ? { select: select ?? '', weight } : [];
   });

@@ -45,7 +45,8 @@ const MAX_PARTS = 3;
 export function parseServerLine(value: string): ServerLine | undefined {
   const [all = '', plain = '', secure = '', ...more] = value.trim().split(';', MAX_PARTS + 1);
   const [first, ...others] = all.split('|').map(parseAddress);
-  const [client, secureClient] = [parseClient(plain), parseClient(secure)];
+  const client = parseClient(plain);
+  const secureClient = parseClient(secure);
   if (first === undefined || !others.every((other) => other !== undefined)) return undefined;
   if (client === undefined || secureClient === undefined || more.length > 0) return undefined;
   const roles = new Set([first, ...others].flatMap(({ role }) => role ?? []));
@@ -65,7 +66,8 @@ function parseAddress(
   text: string,
 ): { address: ServerAddress; role: string | undefined } | undefined {
   const [, host = '', quorum, election, role] = ADDRESS.exec(text) ?? [];
-  const [quorumPort, electionPort] = [Number(quorum), Number(election)];
+  const quorumPort = Number(quorum);
+  const electionPort = Number(election);
   if (!isPort(quorumPort) || !isPort(electionPort) || quorumPort === electionPort) return undefined;
   return { address: { host: bareHost(host), quorumPort, electionPort }, role: role?.toLowerCase() };
 }
@@ -127,7 +129,8 @@ export function readServerEntry(
   value: string,
 ): ServerEntry | 'unreadable' | undefined {
   if (!isServerKey(key)) return undefined;
-  const [id, line] = [serverId(key), parseServerLine(value)];
+  const id = serverId(key);
+  const line = parseServerLine(value);
   return id === undefined || line === undefined ? 'unreadable' : { id, line };
 }
 

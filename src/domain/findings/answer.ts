@@ -67,7 +67,8 @@ export const hasSaid = (text: string, remark: string): boolean =>
 export function describeProblemCounts(report: Report): string | undefined {
   const count = (severity: Severity): number =>
     report.findings.filter((finding) => finding.severity === severity).length;
-  const [errors, warnings] = [count('error'), count('warning')];
+  const errors = count('error');
+  const warnings = count('warning');
   if (errors + warnings < 2) return undefined;
   const errorText = errors === 1 ? l10n.t('1 error') : l10n.t('{0} errors', errors);
   const warningText = warnings === 1 ? l10n.t('1 warning') : l10n.t('{0} warnings', warnings);

@@ -1,4 +1,5 @@
 /** Takes the keys out of an access log, for both the ring page and `zkw`. */
+
 import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { sentences } from '../common/joinText';

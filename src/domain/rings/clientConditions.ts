@@ -1,4 +1,5 @@
 /** What clients must do, besides using a placement, for a list of servers to give its owners. */
+
 import * as l10n from '../../base/l10n';
 import { facts } from '../applications/common/text';
 import { sentences } from '../common/joinText';

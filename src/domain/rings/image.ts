@@ -5,16 +5,29 @@ const PNG = [0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a];
 
 const ELEMENTS = 'svg|g|path|circle|rect|text|tspan|title';
 const ATTRIBUTES = [
-  ...['viewBox', 'width', 'height', 'x', 'y', 'cx', 'cy', 'r', 'rx', 'd', 'transform'],
-  ...['fill', 'opacity', 'stroke', 'stroke-width', 'stroke-dasharray', 'text-anchor'],
-  ...[
-    'dominant-baseline',
-    'font-family',
-    'font-size',
-    'font-style',
-    'font-weight',
-    'text-decoration',
-  ],
+  'viewBox',
+  'width',
+  'height',
+  'x',
+  'y',
+  'cx',
+  'cy',
+  'r',
+  'rx',
+  'd',
+  'transform',
+  'fill',
+  'opacity',
+  'stroke',
+  'stroke-width',
+  'stroke-dasharray',
+  'text-anchor',
+  'dominant-baseline',
+  'font-family',
+  'font-size',
+  'font-style',
+  'font-weight',
+  'text-decoration',
 ].join('|');
 const NAMESPACE = 'xmlns="http://www.w3.org/2000/svg"';
 /**

@@ -32,7 +32,8 @@ export function findLogMismatch(
   const taken = new Map(logged);
   const loads = new Map(placement.servers.map((_, i) => [nameAt(placement, i), loadOf(i)]));
   const rows = [...new Set([...taken.keys(), ...loads.keys()])].map((name) => {
-    const [real, computed] = [(taken.get(name) ?? 0) / total, loads.get(name) ?? 0];
+    const real = (taken.get(name) ?? 0) / total;
+    const computed = loads.get(name) ?? 0;
     return { name, real, computed, gap: Math.abs(real - computed) };
   });
   // Each stray request counts twice: where it went, and where it is missing.

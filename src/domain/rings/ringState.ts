@@ -1,5 +1,6 @@
-import * as l10n from '../../base/l10n';
 /** Decides how far a ring's answers can be trusted, for the page, the CodeLens and `zkw`. */
+
+import * as l10n from '../../base/l10n';
 import { sentences } from '../common/joinText';
 import type { RingChoices } from './choices';
 import { dependsOnOrder, describeHashedText, listClientCaveats } from './clientConditions';

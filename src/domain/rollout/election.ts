@@ -1,10 +1,10 @@
-import { majority } from '../common/quorum';
-import { voterIds, votesIn, isSameList } from './stages';
-import type { RolloutServer, RolloutState, RolloutMembership } from './state';
-
 // A server counts votes by its own list, and ignores every vote from or for a server that is not a
 // voter there (`validVoter` in ZooKeeper's FastLeaderElection). A leader accepts any server, but
 // counts only the voters of its own list.
+
+import { majority } from '../common/quorum';
+import { voterIds, votesIn, isSameList } from './stages';
+import type { RolloutServer, RolloutState, RolloutMembership } from './state';
 
 /** Whether the server's process is known to run. */
 export const isServerUp = ({ status }: RolloutServer): boolean =>

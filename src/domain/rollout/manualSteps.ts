@@ -1,10 +1,10 @@
+// The steps that a person takes where a rollout would have to guess. `members.long.test.ts` follows them.
+
 import * as l10n from '../../base/l10n';
 import { commaList } from '../common/joinText';
 import { isInSync } from './election';
 import { votesIn } from './stages';
 import type { RolloutState } from './state';
-
-// The steps that a person takes where a rollout would have to guess. `members.long.test.ts` follows them.
 
 /**
  * Returns the steps that drop every voter that is out. The leader and the voters that follow it hold

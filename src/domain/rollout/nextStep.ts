@@ -1,3 +1,7 @@
+// This module alone decides the order and safety of restarts and membership changes, from each
+// server's own list. The runbook and the container files use the same stages. `everyState.test.ts`
+// checks it against an independent model of ZooKeeper's elections.
+
 import * as l10n from '../../base/l10n';
 import { sentences } from '../common/joinText';
 import {
@@ -19,10 +23,6 @@ import type {
   RolloutState,
   RolloutMembership,
 } from './state';
-
-// This module alone decides the order and safety of restarts and membership changes, from each
-// server's own list. The runbook and the container files use the same stages. `everyState.test.ts`
-// checks it against an independent model of ZooKeeper's elections.
 
 type Leader = RolloutServer & { readonly list: RolloutMembership };
 

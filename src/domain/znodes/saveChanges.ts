@@ -4,7 +4,8 @@ export type SaveChange = 'finalLineEnd' | 'finalLineEndsTrimmed' | 'trailingSpac
 /** Lists the on-save actions that could turn one text into another. Empty if they are equal. */
 export function findSaveChanges(before: string, after: string): SaveChange[] {
   const changes: SaveChange[] = [];
-  const [old, now] = [splitEnd(before), splitEnd(after)];
+  const old = splitEnd(before);
+  const now = splitEnd(after);
   if (now.end > old.end) changes.push('finalLineEnd');
   if (now.end < old.end) changes.push('finalLineEndsTrimmed');
 

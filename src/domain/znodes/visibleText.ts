@@ -1,4 +1,5 @@
 /** Makes every character of untrusted text visible. */
+
 import { escapeUnit } from '../common/escape';
 
 /**

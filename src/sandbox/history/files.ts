@@ -62,7 +62,8 @@ async function listServerFiles(folder: string): Promise<ServerFiles> {
           : [{ path: join(folder, name), name, zxid: BigInt(`0x${digits}`) }];
       })
       .sort((a, b) => (a.zxid < b.zxid ? -1 : a.zxid > b.zxid ? 1 : 0));
-  const [snapshots, logs] = [matching(SNAPSHOT), matching(LOG)];
+  const snapshots = matching(SNAPSHOT);
+  const logs = matching(LOG);
   if (await isLegacyFormat([...snapshots, ...logs])) {
     throw new UserError(
       l10n.t(

@@ -87,7 +87,8 @@ export async function findPastChanges(
   const slicer = new TimeSlicer();
   const copies = new ValueCopier();
   const deletions = new SubtreeDeletions();
-  let [bytes, isCut] = [0, false];
+  let bytes = 0;
+  let isCut = false;
   for await (const event of readChanges(recording)) {
     await slicer.next();
     const {

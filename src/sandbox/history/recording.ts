@@ -239,7 +239,8 @@ async function findEpochDamage({ snapshots, logs }: ServerFiles): Promise<string
       damage.push(l10n.t('{0} does not hold a number, so the server cannot start.', path));
     return undefined;
   };
-  const [current, accepted] = [await read('currentEpoch'), await read('acceptedEpoch')];
+  const current = await read('currentEpoch');
+  const accepted = await read('acceptedEpoch');
   // The server recovers from a crash between writing this file and renaming it.
   const pending = (await read('currentEpoch.tmp')) ?? 0;
   const written = files.reduce((max, { zxid }) => Math.max(max, splitZxid(zxid).epoch), 0);

@@ -137,8 +137,11 @@ class SnapshotReader {
     const acl = this.acls.get(r.long()) ?? NO_ACL;
     const czxid = r.long();
     const changed = r.long();
-    const [ctime, mtime] = [r.longAsNumber(), r.longAsNumber()];
-    const [version, creations, aversion] = [r.int(), r.int(), r.int()];
+    const ctime = r.longAsNumber();
+    const mtime = r.longAsNumber();
+    const version = r.int();
+    const creations = r.int();
+    const aversion = r.int();
     const { owner, lifetime } = decodeOwner(r.long());
     const childrenChanged = r.long();
     this.trackZxid(czxid);

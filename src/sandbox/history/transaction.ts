@@ -111,7 +111,9 @@ function readOperation(type: number, r: JuteReader, session: bigint): LoggedChan
 }
 
 function readCreate(type: number, r: JuteReader, session: bigint): LoggedChange {
-  const [path, data, acl] = [r.string(), r.bytes(), readAclEntries(r)];
+  const path = r.string();
+  const data = r.bytes();
+  const acl = readAclEntries(r);
   const isPlain = type === OpCode.create || type === OpCode.create2;
   const isEphemeral = isPlain && r.bool();
   // ZooKeeper 3.3 did not log this field.

@@ -128,7 +128,8 @@ export class ClientConnection implements Client {
       const word = bytes.toString('latin1', 0, WORD_BYTES);
       if (looksLikeFourLetterWord(word)) {
         // An argument, such as a private sandbox's credentials, follows in the same write.
-        const [{ owner }, argument] = [this.host, bytes.toString('utf8', WORD_BYTES)];
+        const { owner } = this.host;
+        const argument = bytes.toString('utf8', WORD_BYTES);
         const isAllowed = !owner || digestIdentity(argument).id === owner.id;
         this.socket.end(
           isAllowed ? runFourLetterWord(word, this.host, argument) : formatNotWhitelisted(word),
@@ -161,7 +162,8 @@ export class ClientConnection implements Client {
     this.stats.received++;
     const body = JuteReader.of(frame);
     if (this.sessionId === 0n) return this.handleConnect(body);
-    const [{ zxid }, start] = [this.host.db, performance.now()];
+    const { zxid } = this.host.db;
+    const start = performance.now();
     this.handleRequest(body);
     const { db, id } = this.host;
     const isWrite = db.zxid !== zxid;
@@ -214,7 +216,8 @@ export class ClientConnection implements Client {
 
   private handleRequest(r: JuteReader): void {
     const { db } = this.host;
-    const [xid, opCode] = [r.int(), r.int()];
+    const xid = r.int();
+    const opCode = r.int();
     if (xid > 0) this.lastXid = xid;
     db.sessions.touch(this.sessionId, db.now());
     if (opCode === OpCode.auth) return this.authenticate(xid, r);
@@ -244,7 +247,8 @@ export class ClientConnection implements Client {
 
   private authenticate(xid: number, r: JuteReader): void {
     r.int();
-    const [scheme, auth] = [r.string(), r.bytes()];
+    const scheme = r.string();
+    const auth = r.bytes();
     const isKnown = scheme === 'ip' || scheme === 'digest';
     if (!isKnown || this.known.length >= IDENTITY_LIMIT) {
       this.reply(xid, code('AuthFailed'));

@@ -72,7 +72,8 @@ function commit(db: Database, client: Client, operation: WriteOperation): WriteR
 }
 
 function exists(db: Database, client: Client, r: JuteReader): WriteReply {
-  const [path, watch] = [r.string(), r.bool()];
+  const path = r.string();
+  const watch = r.bool();
   if (path.includes('\0')) throw new ZkError('BadArguments', 'a path must not contain NUL');
   if (watch) db.watches.data.add(path, client, 'oneShot');
   const stat = buildStat(existingZnode(db.tree, path));
@@ -81,7 +82,8 @@ function exists(db: Database, client: Client, r: JuteReader): WriteReply {
 }
 
 function getData(db: Database, client: Client, r: JuteReader): WriteReply {
-  const [path, watch] = [r.string(), r.bool()];
+  const path = r.string();
+  const watch = r.bool();
   const node = getReadableZnode(db, client, path);
   if (watch) db.watches.data.add(path, client, 'oneShot');
   return (w) => {
@@ -99,7 +101,8 @@ function getAcl(db: Database, client: Client, r: JuteReader): WriteReply {
 }
 
 function getChildren(db: Database, client: Client, r: JuteReader, withStat: boolean): WriteReply {
-  const [path, watch] = [r.string(), r.bool()];
+  const path = r.string();
+  const watch = r.bool();
   const node = getReadableZnode(db, client, path);
   if (watch) db.watches.child.add(path, client, 'oneShot');
   return (w) => {
@@ -136,7 +139,8 @@ function whoAmI(_: Database, { identities }: Client): WriteReply {
 }
 
 function addWatch(db: Database, client: Client, r: JuteReader): WriteReply {
-  const [path, mode] = [r.string(), r.int()];
+  const path = r.string();
+  const mode = r.int();
   const known = keyOf(AddWatchMode, mode);
   db.watches.addPersistent(path, client, known);
   return (w) => w.int(0);
@@ -147,7 +151,8 @@ function handleWatchQuery(
   r: JuteReader,
   found: (path: string, kind: WatcherKind) => boolean,
 ): WriteReply {
-  const [path, type] = [r.string(), r.int()];
+  const path = r.string();
+  const type = r.int();
   if (!found(path, keyOf(WatcherType, type))) throw new ZkError('NoWatcher', 'no such watch');
   return () => {};
 }
@@ -159,7 +164,9 @@ function setWatches(
   withPersistent: boolean,
 ): WriteReply {
   const seen = r.long();
-  const [data, exist, child] = [readStrings(r), readStrings(r), readStrings(r)];
+  const data = readStrings(r);
+  const exist = readStrings(r);
+  const child = readStrings(r);
   const persistent = withPersistent ? readStrings(r) : [];
   const recursive = withPersistent ? readStrings(r) : [];
   db.watches.restore(db.tree, client, seen, { data, exist, child, persistent, recursive });

@@ -124,7 +124,8 @@ export class DataTree {
   }
 
   sizeOf(path: string): QuotaUsage {
-    let [count, bytes] = [0, 0];
+    let count = 0;
+    let bytes = 0;
     for (const at of this.subtree(path)) {
       count++;
       bytes += this.get(at)?.data.length ?? 0;
@@ -154,7 +155,8 @@ export class DataTree {
 
   /** Removes a znode, which must exist and have no children. */
   remove(tx: TreeTransaction, path: string): void {
-    const [node, parent] = [this.existing(path), this.parent(path)];
+    const node = this.existing(path);
+    const parent = this.parent(path);
     const { pzxid } = parent;
     this.unlink(path, node, parent);
     parent.pzxid = tx.zxid;

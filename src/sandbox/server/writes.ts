@@ -1,3 +1,5 @@
+/** Validates write requests in the same order as a real server (`PrepRequestProcessor`). */
+
 import { PERMISSIONS, type AclEntry } from '../../domain/znodes/acl';
 import { findPathProblem } from '../../domain/znodes/path';
 import type { ZnodeStat } from '../../domain/znodes/stat';
@@ -7,8 +9,6 @@ import { requirePermission, expandAcl, type ClientIdentity } from './access';
 import type { TreeTransaction } from './transaction';
 import { parentOf, SYSTEM_PATHS, type DataTree } from './tree';
 import { childCount, buildStat, type Lifetime, type Znode } from './znode';
-
-/** Validates write requests in the same order as a real server (`PrepRequestProcessor`). */
 
 /** The session and identities that a request runs as. */
 export interface Caller {

@@ -1,4 +1,5 @@
 /** The tools that walk a subtree. */
+
 import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { baseName, type ZPath } from '../../domain/znodes/path';

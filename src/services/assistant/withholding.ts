@@ -1,4 +1,5 @@
 /** Decides what an access level keeps from a model, and tells the model so. */
+
 import { PERMISSIONS } from '../../domain/znodes/acl';
 import type { ZPath } from '../../domain/znodes/path';
 import { maskNames } from '../../domain/znodes/values/secrets';

@@ -1,4 +1,5 @@
 /** The tools that read one znode or its children. */
+
 import { formatContenderId } from '../../domain/applications/curator/contenderId';
 import { recognizeRecipe } from '../../domain/applications/curator/recipe';
 import { sortNames } from '../../domain/znodes/names';

@@ -1,4 +1,5 @@
 /** The answers about a ring that `zkw ring --json` prints and the assistant's tool returns. */
+
 import type { ServerMovement } from '../../domain/rings/placement/movement';
 import type { ExplainedMovement } from '../../domain/rings/placement/movementCauses';
 import type { Placement } from '../../domain/rings/placement/placement';

@@ -94,7 +94,8 @@ export class ConnectionStore extends DisposableOwner {
       read: (): string => this.find(id)?.[field]?.trim() ?? '',
       save: async (text: string): Promise<void> => {
         const { profiles } = parseProfiles(this.settings.readUser(), 'user');
-        const [own, shown] = [profiles.find((profile) => profile.id === id), this.find(id)];
+        const own = profiles.find((profile) => profile.id === id);
+        const shown = this.find(id);
         if (own && shown && isSameLink(own, shown)) await this.save({ ...own, [field]: text });
       },
     };
@@ -132,7 +133,8 @@ export class ConnectionStore extends DisposableOwner {
 
   private trackAddresses(): void {
     for (const { id, connectString, addressMap } of this.current) {
-      const [before, now] = [this.addresses.get(id), JSON.stringify([connectString, addressMap])];
+      const before = this.addresses.get(id);
+      const now = JSON.stringify([connectString, addressMap]);
       this.addresses.set(id, now);
       if (before !== undefined && before !== now) this.addressChanges.fire(id);
     }

@@ -164,7 +164,9 @@ export class LimitsSection extends DisposableOwner {
     const { signal } = (this.loading = new AbortController());
     const finish = (past: Past | undefined): void => {
       if (signal.aborted) return;
-      [this.past, this.loading, this.loadedAt] = [past, undefined, performance.now()];
+      this.past = past;
+      this.loading = undefined;
+      this.loadedAt = performance.now();
       this.assess();
     };
     this.assess();
@@ -314,7 +316,8 @@ const formatDays = (days: number): string =>
   days < 1.5 ? l10n.t('1 day') : l10n.t('{0} days', formatCount(significant(Math.round(days), 2)));
 
 function toChart({ unit, history, forecast, limit }: Limit): LimitChart | undefined {
-  const [first, last] = [history[0], history.at(-1)];
+  const first = history[0];
+  const last = history.at(-1);
   if (!first || !last || last.at - first.at < DAY_MS / 2) return undefined;
   const periods = [...groupBy(history, ({ at }) => Math.floor(at / CHART_STEP_MS)).values()];
   return {

@@ -62,7 +62,8 @@ export class PageScan implements Disposable {
       const report = await this.task(running.signal, (znodes) => {
         if (this.running !== running || performance.now() - reportedAt < PROGRESS_INTERVAL_MS)
           return;
-        [this.znodes, reportedAt] = [znodes, performance.now()];
+        this.znodes = znodes;
+        reportedAt = performance.now();
         this.onDidChange();
       });
       if (this.running === running) this.result = { report, at: Date.now() };

@@ -78,9 +78,15 @@ export function tabulatePercentiles(sample: EnsembleSample | undefined): TextTab
     title: l10n.t('Percentiles'),
     columns: [
       l10n.t('Server'),
-      ...[l10n.t('Read p50'), l10n.t('Read p99'), l10n.t('Read p99.9')],
-      ...[l10n.t('Write p50'), l10n.t('Write p99'), l10n.t('Write p99.9')],
-      ...[l10n.t('fsync p50'), l10n.t('fsync p99'), l10n.t('fsync p99.9')],
+      l10n.t('Read p50'),
+      l10n.t('Read p99'),
+      l10n.t('Read p99.9'),
+      l10n.t('Write p50'),
+      l10n.t('Write p99'),
+      l10n.t('Write p99.9'),
+      l10n.t('fsync p50'),
+      l10n.t('fsync p99'),
+      l10n.t('fsync p99.9'),
     ],
     rows: (sample?.members ?? []).map((member) => [
       displayName(member.address, MAX_LABEL),

@@ -179,7 +179,8 @@ function describeSilence(sample: EnsembleSample): string {
 
 /** Returns the latest writes per second. Undefined until the readings cover `RATE_MS`. */
 function measureWriteRate(readings: readonly Reading[]): number | undefined {
-  let [writes, ms] = [0, 0];
+  let writes = 0;
+  let ms = 0;
   for (const { window } of readings.toReversed()) {
     if (window?.writeCount === undefined) break;
     writes += window.writeCount;
@@ -217,7 +218,8 @@ function clientTile(
       value: NO_VALUE,
       detail: problem?.shortTitle ?? describeSilence(sample),
     };
-  const [min, max] = [Math.min(...counts), Math.max(...counts)];
+  const min = Math.min(...counts);
+  const max = Math.max(...counts);
   // Every server keeps its place: two numbers alone would read as a fraction.
   const serving = servingMembers(sample);
   const places = shownMembers(sample).map((member) => counts[serving.indexOf(member)]);

@@ -410,7 +410,8 @@ export function describeMembershipChange(
 
 /** Describes a change to a topic's partitions, or returns undefined if there is none. */
 function describeLeaderChange(before?: Assignment, after?: Assignment): string | undefined {
-  const [earlier, later] = [before?.partitions, after?.partitions];
+  const earlier = before?.partitions;
+  const later = after?.partitions;
   if (!earlier || !later) return undefined;
   if (earlier.length !== later.length) {
     return l10n.t('Partitions: {0} → {1}', earlier.length, later.length);

@@ -60,7 +60,8 @@ export async function exportPlacement(
 ): Promise<string> {
   const { keys, replicas: count = 1, distinctZones } = input;
   const placement = input.after ?? input.now;
-  const [shares, fair] = [placement.shares(), fairShares(placement)];
+  const shares = placement.shares();
+  const fair = fairShares(placement);
   const servers = placement.servers.map(({ address, weight = 1, zone = '' }, i) => ({
     address,
     weight,
@@ -98,10 +99,12 @@ export async function exportMoves(
   const servers = groupMovementByServer(now, after, all);
   if (keys.total === 0 && format === 'csv') return toCsv(unknown ? [{ unknown }] : servers);
   const same = matchServers(now, after);
-  const [old, fresh] = [listComparedNames(now, after), listComparedNames(after, now)];
+  const old = listComparedNames(now, after);
+  const fresh = listComparedNames(after, now);
   const rows = generateRows(keys, pause, (key) => {
     const bytes = encodeUtf8(key);
-    const [from, to] = [now.ownerOf(bytes), after.ownerOf(bytes)];
+    const from = now.ownerOf(bytes);
+    const to = after.ownerOf(bytes);
     if (isSameOwner(same, from, to)) return undefined;
     return { key, from: old[from] ?? '', to: fresh[to] ?? '' };
   });

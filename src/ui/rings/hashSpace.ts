@@ -13,7 +13,8 @@ const MAX_MARKED_POINTS = 36;
 export function divideHashSpace(placement: Placement, rows: readonly number[]): RingView {
   const { lookup, counts, preset, ring } = placement;
   const count = countArcs(placement);
-  const [ends, owners] = [new Float64Array(count), new Uint16Array(count)];
+  const ends = new Float64Array(count);
+  const owners = new Uint16Array(count);
   for (let i = 0; i < count; i++) {
     if (lookup.kind === 'table') {
       ends[i] = findCellStart(lookup, i + 1);

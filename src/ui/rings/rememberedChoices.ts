@@ -1,4 +1,5 @@
 /** A registry rarely says how its clients hash, so the user's answer is kept by connection and path. */
+
 import type { RingChoices, RingMembers } from '../../domain/rings/choices';
 import { EMPTY_WHAT_IF } from '../../domain/rings/placement/whatIf';
 import { parseChoices } from '../../domain/rings/ringFields';

@@ -72,7 +72,8 @@ export async function saveSnapshot(
       const text = (await readStream(response)).toString('utf8');
       throw toSnapshotError(response.statusCode ?? 0, text, address);
     }
-    let [bytes, extension] = [0, ''];
+    let bytes = 0;
+    let extension = '';
     const counter = new Transform({
       transform(chunk: Buffer, _, done) {
         if (bytes === 0) extension = detectExtension(chunk);

@@ -1,3 +1,9 @@
+/**
+ * Pure parsers for the status output of ZooKeeper 3.4 to 3.9 and compatible servers. Missing or
+ * malformed fields are undefined, and unknown fields are kept or ignored. Time and memory are
+ * linear in the input, whose size the caller limits.
+ */
+
 import {
   parseHex,
   isKeeper,
@@ -8,12 +14,6 @@ import {
   parseVersion,
   type ServerMode,
 } from './serverText';
-
-/**
- * Pure parsers for the status output of ZooKeeper 3.4 to 3.9 and compatible servers. Missing or
- * malformed fields are undefined, and unknown fields are kept or ignored. Time and memory are
- * linear in the input, whose size the caller limits.
- */
 
 /** The parsed output of `srvr` or `stat`. */
 export interface ServerReport {

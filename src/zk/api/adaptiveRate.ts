@@ -46,7 +46,8 @@ export class AdaptiveRate {
     if (this.latencies.length < ROUND_REPLIES || now - this.roundStart < ROUND_MS) return;
     const sorted = this.latencies.sort((a, b) => a - b);
     this.latencies = [];
-    const [fastest = 0, median = 0] = [sorted[0], sorted[sorted.length >> 1]];
+    const fastest = sorted[0] ?? 0;
+    const median = sorted[sorted.length >> 1] ?? 0;
     this.bestMs = Math.min(this.bestMs, fastest);
     const slowMs = this.bestMs * TOLERATED_SLOWDOWN + NOISE_MS;
     const factor = fastest > slowMs ? 0.5 : median > slowMs ? 1 : 2;

@@ -195,7 +195,8 @@ export function applyAddressMap(server: HostPort, map: AddressMap | undefined): 
 /** Builds a key from the servers and the route to them, ignoring host order and case. */
 export function canonicalHosts({ hosts }: ConnectString, map: AddressMap | undefined): string {
   const texts = hosts.map((host) => {
-    const [named, target] = [formatHost(host), formatHost(applyAddressMap(host, map))];
+    const named = formatHost(host);
+    const target = formatHost(applyAddressMap(host, map));
     return (named === target ? named : `${named}=${target}`).toLowerCase();
   });
   const gateway = gatewayOf(map);

@@ -2,9 +2,21 @@ import { OpCode } from '../wire/protocol';
 
 /** Opcodes that every server implementation and version supports. */
 const COMMON: ReadonlySet<number> = new Set([
-  ...[OpCode.create, OpCode.delete, OpCode.exists, OpCode.getData, OpCode.setData],
-  ...[OpCode.getACL, OpCode.setACL, OpCode.getChildren, OpCode.getChildren2, OpCode.sync],
-  ...[OpCode.ping, OpCode.check, OpCode.multi, OpCode.auth, OpCode.closeSession],
+  OpCode.create,
+  OpCode.delete,
+  OpCode.exists,
+  OpCode.getData,
+  OpCode.setData,
+  OpCode.getACL,
+  OpCode.setACL,
+  OpCode.getChildren,
+  OpCode.getChildren2,
+  OpCode.sync,
+  OpCode.ping,
+  OpCode.check,
+  OpCode.multi,
+  OpCode.auth,
+  OpCode.closeSession,
 ]);
 
 /** This many consecutive disconnects rule out a network glitch. */

@@ -62,7 +62,8 @@ export function findFailure(
   results: readonly StepResult[],
 ): ZkError | undefined {
   const index = results.findIndex((result) => result.type === 'error' && result.serverCode !== 0);
-  const [step, result] = [steps[index], results[index]];
+  const step = steps[index];
+  const result = results[index];
   if (step === undefined || result?.type !== 'error') return undefined;
   return ZkError.fromServer(result.serverCode, `step ${index + 1} (${step.type})`, step.path);
 }

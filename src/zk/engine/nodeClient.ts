@@ -245,7 +245,8 @@ class NodeClient implements ZkClient {
   }
 
   setQuota(path: ZPath, limits: QuotaLimits | undefined, options?: RequestOptions): Promise<void> {
-    const [call, absolute] = [this.caller(options), this.absolute(path)];
+    const call = this.caller(options);
+    const absolute = this.absolute(path);
     return limits ? writeQuota(call, absolute, limits) : deleteQuota(call, absolute);
   }
 

@@ -1,3 +1,5 @@
+/** Operations on a single znode. Field order follows `zookeeper-jute/.../zookeeper.jute`. */
+
 import type { AclEntry } from '../../domain/znodes/acl';
 import type { ZnodeStat } from '../../domain/znodes/stat';
 import { serverCodeOf } from '../api/errors';
@@ -6,8 +8,6 @@ import { CreateFlag, OpCode } from '../wire/protocol';
 import { readAclEntries, readStat, readStrings, writeAclEntries } from '../wire/records';
 import { requestPath, type Operation, type PathArgs, type WatchArgs } from './operation';
 import type { WatchKind, Watches } from './watches';
-
-/** Operations on a single znode. Field order follows `zookeeper-jute/.../zookeeper.jute`. */
 
 const NO_NODE = serverCodeOf('NoNode');
 

@@ -1,13 +1,3 @@
-import { createClient } from 'node-zookeeper-client';
-import { messageOf } from '../../base/assert';
-import type { ZPath } from '../../domain/znodes/path';
-import type { ZnodeStat } from '../../domain/znodes/stat';
-import type { RequestOptions, WatchOptions } from '../api/client';
-import { ZkError } from '../api/errors';
-import type { Operation } from './operation';
-import { exists, getChildren, getData, remove } from './operations';
-import type { ZkSession } from './session';
-
 // Runs the API of `node-zookeeper-client` on our engine, which replaces its connection manager.
 // Each of these faults was reproduced with the unmodified 1.1.3:
 // - A transaction with version 0 is sent as "any version", and overwrites newer data.
@@ -21,6 +11,16 @@ import type { ZkSession } from './session';
 // - Closing while connecting, or a port that speaks another protocol, throws or hangs.
 // - `removeRecursive`, null data, IPv6 addresses and read-only servers fail or never return.
 // - Pipelining is quadratic: 50,000 deletes take 23 s.
+
+import { createClient } from 'node-zookeeper-client';
+import { messageOf } from '../../base/assert';
+import type { ZPath } from '../../domain/znodes/path';
+import type { ZnodeStat } from '../../domain/znodes/stat';
+import type { RequestOptions, WatchOptions } from '../api/client';
+import { ZkError } from '../api/errors';
+import type { Operation } from './operation';
+import { exists, getChildren, getData, remove } from './operations';
+import type { ZkSession } from './session';
 
 /** The package requires a connect string, but never dials it. */
 const UNUSED_ADDRESS = 'engine:2181';

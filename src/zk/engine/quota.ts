@@ -104,8 +104,10 @@ export function parseQuota(text: string): QuotaLimits {
     const number = Number(value);
     if (/^-?\d+$/.test(value) && number >= 0) values.set(key.trim(), number);
   }
-  const [count, bytes] = [values.get('count'), values.get('bytes')];
-  const [countHard, bytesHard] = [values.get('countHardLimit'), values.get('byteHardLimit')];
+  const count = values.get('count');
+  const bytes = values.get('bytes');
+  const countHard = values.get('countHardLimit');
+  const bytesHard = values.get('byteHardLimit');
   return {
     ...(count !== undefined && { count }),
     ...(bytes !== undefined && { bytes }),

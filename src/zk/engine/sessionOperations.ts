@@ -1,9 +1,9 @@
+/** Operations on the session, its watches, and the ensemble. */
+
 import type { MemberChange } from '../api/client';
 import { serverCodeOf } from '../api/errors';
 import { AddWatchMode, OpCode, WatcherType } from '../wire/protocol';
 import { requestPath, type Operation, type PathArgs } from './operation';
-
-/** Operations on the session, its watches, and the ensemble. */
 
 const NO_WATCHER = serverCodeOf('NoWatcher');
 

@@ -203,8 +203,13 @@ function connectToPod(
     name: l10n.t('kubectl to {0}', `${context}/${namespace}/${pod}:${podPort}`),
     prepare: () => ({
       command: [
-        ...['kubectl', `--context=${context}`, `--namespace=${namespace}`, 'port-forward'],
-        ...['--address=127.0.0.1', `pod/${pod}`, `:${podPort}`],
+        'kubectl',
+        `--context=${context}`,
+        `--namespace=${namespace}`,
+        'port-forward',
+        '--address=127.0.0.1',
+        `pod/${pod}`,
+        `:${podPort}`,
       ],
       isDetached: true,
       // kubectl picks the port and prints it once it is bound, so no other program can get there first.

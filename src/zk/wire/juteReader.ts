@@ -171,7 +171,9 @@ function decodeCesu8(buffer: Buffer, start: number, end: number): string {
 
 /** Decodes the 3-byte surrogate at `at`, if the high nibble of its second byte matches `second`. */
 function surrogateAt(buffer: Buffer, at: number, second: number): number | undefined {
-  const [a = 0, b = 0, c = 0] = [buffer[at], buffer[at + 1], buffer[at + 2]];
+  const a = buffer[at] ?? 0;
+  const b = buffer[at + 1] ?? 0;
+  const c = buffer[at + 2] ?? 0;
   if (a !== 0xed || (b & 0xf0) !== second || (c & 0xc0) !== 0x80) return undefined;
   return 0xd000 | ((b & 0x3f) << 6) | (c & 0x3f);
 }

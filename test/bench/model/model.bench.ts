@@ -2,6 +2,7 @@
 // takes up to four minutes, wants an idle machine, and overwrites its recording in
 // test/fixtures/capacity. The unit tests then compare the models with the recordings. For
 // writeLatency-tmpfs.json, set TMPDIR=/dev/shm and rename the recording.
+
 import { open, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { it } from 'vitest';
@@ -59,7 +60,8 @@ it.each(['plain', 'tls'] as const)('records the CPU time per request: %s', async
   await send({ rate: 2000, writeShare: 0, seconds: 6, bytes: 100_100 }); // compiles this path too
   const write = await costOf(6500, 1);
   const read = await costOf(27_000, 0);
-  const [small, large] = [await costOf(2000, 0), await costOf(2000, 0, 100_100)];
+  const small = await costOf(2000, 0);
+  const large = await costOf(2000, 0, 100_100);
   await record(`cpu-${transport}`, {
     read: read.all,
     leaderWrite: write.leader,

@@ -11,7 +11,8 @@ export const onFirst =
   (t, id) => ({ values: id === 1 && valuesAt(x, t) });
 const reading = onFirst((x, t) => ({
   // The 400 connections ping 100 times a second.
-  ...{ num_alive_connections: 400, readlatency_count: (x + 100) * t },
+  num_alive_connections: 400,
+  readlatency_count: (x + 100) * t,
   'read_per_namespace_count{key="a",}': x * t,
 }));
 const losing =

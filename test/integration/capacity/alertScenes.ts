@@ -1,3 +1,5 @@
+// Shows the same ensemble to Health and to Prometheus: two followers, a leader and an observer.
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -11,8 +13,6 @@ import {
   type Values,
 } from '../../unit/domain/health/monitoring/samples';
 import { detailsWith } from '../../unit/domain/health/rules/observations';
-
-// Shows the same ensemble to Health and to Prometheus: two followers, a leader and an observer.
 
 type State = 'leader' | 'follower' | 'observer' | 'outside';
 

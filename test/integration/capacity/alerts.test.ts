@@ -52,7 +52,8 @@ const warns = ({ findings, notChecked }: Report, rule: string | undefined): bool
 /** Finds the lowest whole load at which Health warns. */
 function findThreshold(max: number, isReported: (load: number) => boolean): number {
   expect([isReported(0), isReported(max)], 'Health at no load and too much').toEqual([false, true]);
-  let [low, high] = [0, max];
+  let low = 0;
+  let high = max;
   while (high - low > 1) {
     const middle = Math.floor((low + high) / 2);
     if (isReported(middle)) high = middle;
@@ -138,7 +139,8 @@ describe('an alert fires at the same load as its Health rule', () => {
           gauge(`node_filesystem_avail_bytes${labels}`, 1_000 - bytes),
         ];
       });
-    const [data, log] = ['/srv/z+k', '/mnt/"log"'];
+    const data = '/srv/z+k';
+    const log = '/mnt/"log"';
     await runPromtool('DiskFull', [
       firing(host({ '/': 1_000, [data]: used - 1, [log]: used - 1 }), 'DiskFull', []),
       firing(host({ '/': 0, [data]: used, [log]: 0 }), 'DiskFull', ['s1']),
@@ -153,8 +155,10 @@ describe('an alert fires at the same load as its Health rule', () => {
       ),
     ];
     const volumes = [
-      ...[...volume('data-zk-0', used), ...volume('datalog-zk-observer-0', used)],
-      ...[...volume('data-zk-1', used - 1), ...volume('data-zk-other-2', used)],
+      ...volume('data-zk-0', used),
+      ...volume('datalog-zk-observer-0', used),
+      ...volume('data-zk-1', used - 1),
+      ...volume('data-zk-other-2', used),
     ];
     const { text } = findFile(generateFiles(FACTS, { name: 'zk' }), 'prometheus-operator.yml');
     const { spec } = parse(text.slice(text.lastIndexOf('---'))) as { spec: object };
@@ -193,7 +197,9 @@ describe('the alerts', () => {
   it('are silent at three times the estimates, while the machines have room', async () => {
     const grown: Scene = (t, id) => ({
       values: {
-        ...{ global_sessions: 300, znode_count: 30_000, watch_count: 15_000 },
+        global_sessions: 300,
+        znode_count: 30_000,
+        watch_count: 15_000,
         approximate_data_size: 2e7,
         ...(id === 3 && { proposal_count: 900 * t, readlatency_count: 3_000 * t }),
       },

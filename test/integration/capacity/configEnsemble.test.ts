@@ -100,9 +100,16 @@ describe.each<readonly [string, string | undefined]>([
   ) {
     const java = [install.javaPath, ...QUICK_JVM, archive, ...options];
     const command = [
-      ...['/bin/sh', '-c', 'cd "$0" && exec "$@"', folder, ...java],
-      ...[...SERVER_LOGGING, '-cp'],
-      ...[install.classPathJars.join(delimiter), MAIN, 'zoo.cfg'],
+      '/bin/sh',
+      '-c',
+      'cd "$0" && exec "$@"',
+      folder,
+      ...java,
+      ...SERVER_LOGGING,
+      '-cp',
+      install.classPathJars.join(delimiter),
+      MAIN,
+      'zoo.cfg',
     ];
     const plan = {
       id,
@@ -209,7 +216,8 @@ describe.each<readonly [string, string | undefined]>([
       );
       const modes = ['follower', 'leader'].map((mode) => `Mode: ${mode}`);
       expect(stdout.trim().split('\n').sort()).toEqual(modes);
-      const [address, caFile] = [`localhost:${securePorts[0]}`, join(root, 'ca.pem')];
+      const address = `localhost:${securePorts[0]}`;
+      const caFile = join(root, 'ca.pem');
       const tls = { caFile, certFile: join(root, 'client.pem') };
       const { client } = await connected(address, { tls });
       expect(await client.whoAmI()).toContainEqual({ scheme: 'x509', user: 'CN=client' });

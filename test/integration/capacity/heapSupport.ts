@@ -59,7 +59,8 @@ export async function fill(
   batchBytes = 30_000,
 ): Promise<void> {
   const { count, pathBytes, dataBytes } = group;
-  const [data, none] = [new Uint8Array(dataBytes), new Uint8Array()];
+  const data = new Uint8Array(dataBytes);
+  const none = new Uint8Array();
   const mode = group.ephemeral ? 'ephemeral' : 'persistent';
   await repeat(count / PER_PARENT, 20, (at) =>
     client.create(parentOf(group, at * PER_PARENT), none),
@@ -87,7 +88,8 @@ export const watch = (
   { watches, watchedPaths }: Readonly<Record<'watches' | 'watchedPaths', number>>,
 ): Promise<void> =>
   repeat(watches, 400, async (at) => {
-    const [znode, round] = [at % watchedPaths, Math.floor(at / watchedPaths)];
+    const znode = at % watchedPaths;
+    const round = Math.floor(at / watchedPaths);
     const client = clients[(znode + round) % clients.length];
     await client?.exists(pathOf(group, znode), { watch: true });
   });

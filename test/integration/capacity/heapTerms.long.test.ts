@@ -1,3 +1,5 @@
+// Measures each term of the heap model. The manual's heap page lists the errors that this prints.
+
 import { afterEach, expect, onTestFinished, test } from 'vitest';
 import { COMMIT_LOG_COUNT, liveHeap, multiHeap } from '../../../src/domain/capacity/ensemble/heap';
 import {
@@ -21,8 +23,6 @@ import {
   setDistinctAcls,
   watch,
 } from './heapSupport';
-
-// Measures each term of the heap model. The manual's heap page lists the errors that this prints.
 
 const OPTIONS = {
   heap: '1g',

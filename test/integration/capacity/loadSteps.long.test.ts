@@ -23,7 +23,8 @@ const PLANNED_WRITES = 0.2;
 it('finds the knee of a slowed server, with the latencies that kazoo sees', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'zkw-steps-'));
   onTestFinished(() => rm(folder, { recursive: true }));
-  const [delay, plan] = [join(folder, 'delay'), join(folder, 'a.zkplan.json')];
+  const delay = join(folder, 'delay');
+  const plan = join(folder, 'a.zkplan.json');
   const library = await ensureSlowFsync();
   const server = await startStandalone({
     extraConfig: { forceSync: 'yes', maxBatchSize: `${BATCH}` },
@@ -81,7 +82,8 @@ Socket.prototype.write = function (data, ...rest) {
 it('does not blame the server for a slowed generator', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'zkw-steps-'));
   onTestFinished(() => rm(folder, { recursive: true }));
-  const [hook, plan] = [join(folder, 'slow.cjs'), join(folder, 'a.zkplan.json')];
+  const hook = join(folder, 'slow.cjs');
+  const plan = join(folder, 'a.zkplan.json');
   await writeFile(hook, SLOW_SENDS);
   const ownLoad = { sessions: 4, znodes: 10, readsPerSecond: 100, writesPerSecond: 0 };
   await writeFile(plan, JSON.stringify({ version: 2, ownLoad }));

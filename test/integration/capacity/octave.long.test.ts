@@ -71,14 +71,18 @@ const makers: Record<string, () => Comparison> = {
     return { name: 'erlangc', args: [offered, servers], expected, tolerance: 1e-9 };
   },
   qncsmva: () => {
-    const [customers, think, S, V] = [whole(1, 60), whole(0, 1) * real(0, 9), ...visits()];
+    const customers = whole(1, 60);
+    const think = whole(0, 1) * real(0, 9);
+    const [S, V] = visits();
     const demands = S.map((s, k) => s * (V[k] ?? NaN));
     const ours = solveExactMva({ customers, think, demands });
     const args = [customers, S, V, S.map(() => 1), think];
     return { name: 'qncsmva', args, expected: closed(ours, demands, V), tolerance: 1e-9 };
   },
   qncsmvaap: () => {
-    const [customers, think, S, V] = [whole(1, 200), whole(0, 1) * real(0, 9), ...visits()];
+    const customers = whole(1, 200);
+    const think = whole(0, 1) * real(0, 9);
+    const [S, V] = visits();
     const demands = S.map((s, k) => s * (V[k] ?? NaN));
     const ours = solveSchweitzerMva({ customers, think, demands });
     const args = [customers, S, V, S.map(() => 1), think, 1e-12, 100_000];

@@ -117,7 +117,8 @@ export async function applyLoad(
   const clients = await connect(load.sessions);
   let losses = 0;
   for (const each of clients) each.onDidChangeState(() => losses++);
-  const [[client], [group]] = [clients, load.znodes];
+  const [client] = clients;
+  const [group] = load.znodes;
   if (!client || !group) throw new Error('The plan has no load.');
   await fill(client, group, load.largestTransactionBytes);
   await setDistinctAcls(client, group, load.distinctAcls);

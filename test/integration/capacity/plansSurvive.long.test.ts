@@ -74,9 +74,14 @@ function randomDraft(kind: Kind, seed: number): Draft {
   const between: Between = (low, high) => Math.round(low + random() * (high - low));
   const nameBytes = between(4, 40);
   const usual = {
-    ...{ nameBytes, pathBytes: nameBytes + between(8, 80), dataBytes: between(0, 300) },
-    ...{ sessions: between(5, 200), readsPerSecond: 10, writesPerSecond: between(100, 500) },
-    ...{ znodes: 2000, largestTransactionBytes: 6000 },
+    nameBytes,
+    pathBytes: nameBytes + between(8, 80),
+    dataBytes: between(0, 300),
+    sessions: between(5, 200),
+    readsPerSecond: 10,
+    writesPerSecond: between(100, 500),
+    znodes: 2000,
+    largestTransactionBytes: 6000,
   };
   const { ownLoad, ensemble }: Partial<Draft> = KINDS[kind](between);
   return { ownLoad: { ...usual, ...ownLoad }, ensemble: { snapCount: 3000, ...ensemble } };
@@ -250,7 +255,8 @@ test.for(casesOf(['many-ACL', 'many-operation', 'large-transaction', 'TLS', '256
     const needed = inMiB(neededHeap(draft));
     // The JVM rounds the heap up to an even number of MiB.
     const even = (size: number): number => 2 * Math.floor(size / 2);
-    let [fails, holds] = [even(needed / 2), needed];
+    let fails = even(needed / 2);
+    let holds = needed;
     expect(await survives(factsOf(draft, fails * MIB), version)).toBe(false);
     for (let step = 0; step < 2; step++) {
       const size = even((fails + holds) / 2);

@@ -1,10 +1,10 @@
+// The control plane is real. Its five nodes have no kubelets, so pods are placed but never start.
+
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { Cluster } from '../../tools/kubernetes/cluster';
 import { NAME, runInBash, writeKustomization, writeStage } from '../containerPlan';
-
-// The control plane is real. Its five nodes have no kubelets, so pods are placed but never start.
 
 const WAIT = { timeout: 90_000, interval: 500 };
 const ZONE = 'topology.kubernetes.io/zone';

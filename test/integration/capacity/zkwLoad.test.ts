@@ -40,7 +40,11 @@ async function load(...args: string[]) {
 /** Counts the requests of one type that passed through the proxy. */
 const seen = (opCode: number): number =>
   proxy.requests.filter(({ type }) => type === opCode).length;
-const [CREATE, DELETE, GET_DATA, SET_DATA, ADD_WATCH] = [1, 2, 4, 5, 106];
+const CREATE = 1;
+const DELETE = 2;
+const GET_DATA = 4;
+const SET_DATA = 5;
+const ADD_WATCH = 106;
 const nothingLeft = async () => {
   const { client } = await connected(server.connectString);
   expect((await client.getChildren(ROOT)).names).toEqual(['zookeeper']);

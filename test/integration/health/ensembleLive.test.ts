@@ -1,3 +1,7 @@
+/**
+ * Three servers with real fsyncs and read-only mode enabled (which requires local sessions in 3.8).
+ */
+
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
@@ -31,10 +35,6 @@ import {
   until,
 } from '../engineSupport';
 import { zkwInProcess } from '../zkwProcess';
-
-/**
- * Three servers with real fsyncs and read-only mode enabled (which requires local sessions in 3.8).
- */
 
 let ensemble: Awaited<ReturnType<typeof startEnsemble>>;
 let kazoo: Kazoo;

@@ -1,3 +1,5 @@
+/** Every server requires a sign-in. Server 1 has an outdated password and the wrong certificate. */
+
 import { writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import type { ReportJson } from '../../../src/domain/findings/reportText';
@@ -6,8 +8,6 @@ import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import { closeAll, connected } from '../engineSupport';
 import { makeTlsFiles, PASSPHRASE, type TlsFiles } from '../tlsFiles';
 import { zkwInProcess } from '../zkwProcess';
-
-/** Every server requires a sign-in. Server 1 has an outdated password and the wrong certificate. */
 
 let files: TlsFiles;
 let ensemble: Awaited<ReturnType<typeof startEnsemble>>;

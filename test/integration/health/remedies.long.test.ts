@@ -2,6 +2,7 @@
  * Causes each fault whose remedy can lose data, and follows the steps that `zkw check` prints, in
  * order, until the servers work. The data must survive.
  */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cp, mkdir, readdir, rm, stat, truncate, writeFile } from 'node:fs/promises';
@@ -347,7 +348,8 @@ const DIVERGED: Incident = {
     await stopAnd(async ({ files }) => {
       const sorted = async (kind: RegExp) =>
         (await files(kind)).sort((a, b) => zxidOf(a) - zxidOf(b));
-      const [snapshots, logs] = [await sorted(/^snapshot/), await sorted(/^log/)];
+      const snapshots = await sorted(/^snapshot/);
+      const logs = await sorted(/^log/);
       for (const file of [...snapshots.slice(1), ...logs.slice(1, 2)]) await rm(file);
     })(scene);
     await scene.lab.settle(60_000);

@@ -73,12 +73,10 @@ describe('zkw check', () => {
     await client.create(path('/small'), new Uint8Array());
     const before = await client.exists(path('/small'));
     await client.create(path('/large'), new Uint8Array(1_000_000));
-    const [live, subtree, latest, earlier] = [
-      await check('--json'),
-      await check('--json', '/small'),
-      await checkData(),
-      await checkData('--at', `0x${before?.czxid.toString(16)}`),
-    ];
+    const live = await check('--json');
+    const subtree = await check('--json', '/small');
+    const latest = await checkData();
+    const earlier = await checkData('--at', `0x${before?.czxid.toString(16)}`);
     for (const outcome of [live, latest]) {
       expect(outcome.code).toBe(1);
       expect(problems(outcome)).toContain('large-value /large');
@@ -91,8 +89,16 @@ describe('zkw check', () => {
   it('exits with 3 if nothing could be checked, and says why', async () => {
     const plan = join(folder, 'broken.zkplan.json');
     await writeFile(plan, '{');
-    const [unreachable, ...unusable] = [
-      await zkw(['check', 'zk.invalid:1', '--for', '0', '--timeout', '1', '--json']),
+    const unreachable = await zkw([
+      'check',
+      'zk.invalid:1',
+      '--for',
+      '0',
+      '--timeout',
+      '1',
+      '--json',
+    ]);
+    const unusable = [
       await check('--plan', plan),
       await zkwProcess(['check', '--data', join(folder, 'missing')]),
       await check('--at', '0x1'),

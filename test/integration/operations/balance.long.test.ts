@@ -109,7 +109,8 @@ describe.each([3, 5])(
       const before = await sessionsOf([java, kazoo]);
       await apply();
       await settle();
-      const [end, after] = [await countSessions(ensemble), await sessionsOf([java, kazoo])];
+      const end = await countSessions(ensemble);
+      const after = await sessionsOf([java, kazoo]);
       const disturbed = disturbedBetween(before, after);
       for (const count of end) expect(Math.abs(count - mean)).toBeLessThanOrEqual(5);
       expect(after.filter(({ state }) => state === 'expired')).toEqual([]);

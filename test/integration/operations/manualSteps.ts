@@ -1,10 +1,10 @@
+// Each function follows the manual steps in some output literally, as a person would. The patterns
+// fail if the steps change.
+
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import type { Site } from './membersSupport';
-
-// Each function follows the manual steps in some output literally, as a person would. The patterns
-// fail if the steps change.
 
 const idOf = (line: string): number => Number(/\d+/.exec(line)?.[0]);
 

@@ -1,4 +1,5 @@
 /** Rollouts, `members` and `check` must agree about a server that has left the ensemble. */
+
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { ConfigLines } from '../../tools/zookeeper/config.mjs';
 import { Lab, THREE } from '../health/campaign/lab';

@@ -1,3 +1,5 @@
+// Upgrades to a release whose FIPS mode refuses DIGEST-MD5. Apache's Java client is the judge.
+
 import { spawn } from 'node:child_process';
 import { appendFile, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -11,8 +13,6 @@ import { QUICK_JVM } from '../../tools/zookeeper/prepare.mjs';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import { startRunCommand } from '../rolloutSupport';
 import { zkwInProcess as zkw } from '../zkwProcess';
-
-// Upgrades to a release whose FIPS mode refuses DIGEST-MD5. Apache's Java client is the judge.
 
 vi.setConfig({ testTimeout: 400_000 });
 
@@ -37,7 +37,9 @@ const withDigest = () =>
 async function setUp(jvmFlags: string[], release = '3.9.5', config = {}) {
   const extraConfig = {
     'authProvider.1': 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
-    ...{ syncLimit: 40, maxSessionTimeout: 60_000, ...config },
+    syncLimit: 40,
+    maxSessionTimeout: 60_000,
+    ...config,
   };
   const ensemble = await startEnsemble(3, { release, jvmFlags, extraConfig, startLimitMs: 90_000 });
   onTestFinished(() => ensemble.stop());

@@ -57,7 +57,8 @@ async function saveAsPlan(connectString: string) {
     readHistory: (observations) => Promise.resolve(void seen.push(observations)),
     signal: new AbortController().signal,
   });
-  const [plan, observations] = [parsePlan(text), seen[0]];
+  const plan = parsePlan(text);
+  const observations = seen[0];
   if (isProblems(plan) || !observations) throw new Error(text);
   return { ...plan, observations };
 }
@@ -79,7 +80,8 @@ test.each([
   const { input, measured, observations } = await saveAsPlan(ensemble.connectString);
 
   const times = observations.samples.map(({ at }) => at);
-  const [from, to] = [Math.min(...times), Math.max(...times)];
+  const from = Math.min(...times);
+  const to = Math.max(...times);
   await expect.poll(() => rounds.at(-1)?.at, { timeout: 30_000 }).toBeGreaterThan(to);
   const during = rounds.filter(({ at }) => at > from && at <= to);
   const rate = (kind: keyof Round) => (1000 * sumOf(during, (round) => round[kind])) / (to - from);

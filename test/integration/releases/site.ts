@@ -43,7 +43,13 @@ export async function startSite(size: 1 | 3, options: ServerOptions & { release:
   const consent = isBefore('3.5') ? ['--confirm', addresses[0] ?? ''] : [];
 
   return {
-    ...{ servers, address, kazoo, folder, isBefore, exits, consent },
+    servers,
+    address,
+    kazoo,
+    folder,
+    isBefore,
+    exits,
+    consent,
     isStandalone: size === 1,
     logs: servers.flatMap(({ logFile }) => ['--log', logFile]),
     /** These two run a command on the servers, and expect it to succeed. */

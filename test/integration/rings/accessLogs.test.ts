@@ -298,7 +298,8 @@ it.each([
   ['exact', haproxy('uri')],
   ['hypothetical', nginx('hash $request_uri')],
 ])('is %s, depending on whether the log names the backend', async (state, proxy) => {
-  const [pool, { log }] = [proxy.config(), await proxy.replay(generate(5))];
+  const pool = proxy.config();
+  const { log } = await proxy.replay(generate(5));
   const [page, cli] = await askBoth(pool, log);
   expect([page.state, cli.state]).toEqual([state, state]);
   expect(page.reason?.includes('every request in access.log')).toBe(state !== 'exact');

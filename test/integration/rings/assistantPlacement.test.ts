@@ -70,7 +70,8 @@ it.each(presets.filter(({ policy }) => policy))(
 );
 
 it('returns the movement of zkw ring move, with the advice to keep the IDs', async () => {
-  const [preset, after] = ['haproxy-consistent', servers.slice(1)];
+  const preset = 'haproxy-consistent';
+  const after = servers.slice(1);
   const { warnings: _, ...movement } = (await ask({ preset, servers, after })).movement;
   const { stdout } = await ring(['move', '--preset', preset, '--json'], { servers, to: after });
   expect(JSON.parse(stdout)).toMatchObject(movement);

@@ -1,3 +1,8 @@
+/**
+ * These tests check the partition or bucket of a key, independent of any server
+ * assignment.
+ */
+
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random';
 import { parseMembers } from '../../../src/domain/rings/discovery/parse';
@@ -8,11 +13,6 @@ import { decideRingState } from '../../../src/domain/rings/ringState';
 import { ROOT } from '../../../src/domain/znodes/path';
 import { askJvm, askLibrdkafka, askPython } from '../../tools/placement/libraries';
 import { byteKeys, SEED, servers, textKeys } from './samples';
-
-/**
- * These tests check the partition or bucket of a key, independent of any server
- * assignment.
- */
 
 const random = new Random(SEED);
 const bytes = byteKeys(random);
@@ -74,7 +74,8 @@ test("matches the buckets of Guava's consistentHash", async () => {
 test('states the order in which Guava gives a znode’s children the same keys', async () => {
   const stated = Array.from({ length: 50 }, (_, i) => `10.0.0.${i + 1}:11211`);
   const asText = stated.toSorted();
-  const [kind, preset] = ['addressNames', 'guava-consistent-hash'] as const;
+  const kind = 'addressNames';
+  const preset = 'guava-consistent-hash';
   const { members } = parseMembers(kind, {
     path: ROOT,
     children: asText.map((name) => ({ name })),

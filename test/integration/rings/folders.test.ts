@@ -1,4 +1,5 @@
 /** Any folder is a ring, with the same owners in the page, `zkw` and the assistant. */
+
 import { createHash } from 'node:crypto';
 import { beforeAll, expect, it } from 'vitest';
 import { searchRings } from '../../../src/domain/rings/discovery/findRings';

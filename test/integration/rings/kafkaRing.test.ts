@@ -1,3 +1,8 @@
+/**
+ * From a topic's znodes on a real server to the broker of a key. The znodes follow Kafka's
+ * `ZkData.scala`; no broker runs. kafka-python and librdkafka choose the expected partitions.
+ */
+
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { silentLogger } from '../../../src/base/logger';
 import { Random } from '../../../src/base/random';
@@ -15,11 +20,6 @@ import { askLibrdkafka, askPython } from '../../tools/placement/libraries';
 import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, path } from '../engineSupport';
 import { SEED } from './samples';
-
-/**
- * From a topic's znodes on a real server to the broker of a key. The znodes follow Kafka's
- * `ZkData.scala`; no broker runs. kafka-python and librdkafka choose the expected partitions.
- */
 
 afterEach(closeAll);
 

@@ -6,7 +6,15 @@ import { byteKeys, SEED, servers, pickPoolSize } from './samples';
 
 /** Debian builds libmemcached without the hsieh hash. */
 const HASHES = [
-  ...['default', 'md5', 'crc', 'fnv1_64', 'fnv1a_64', 'fnv1_32', 'fnv1a_32', 'murmur', 'jenkins'],
+  'default',
+  'md5',
+  'crc',
+  'fnv1_64',
+  'fnv1a_64',
+  'fnv1_32',
+  'fnv1a_32',
+  'murmur',
+  'jenkins',
   'murmur3',
 ];
 

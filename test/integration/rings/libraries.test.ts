@@ -1,3 +1,5 @@
+/** Compares placements with client libraries that take string keys. */
+
 import { test } from 'vitest';
 import { Random } from '../../../src/base/random';
 import type { Server } from '../../../src/domain/rings/placement/types';
@@ -6,8 +8,6 @@ import { askJvm, askPython } from '../../tools/placement/libraries';
 import { expectSameOwners, type Comparison } from './compare';
 import { SEED, servers, pickPoolSize, textKeys } from './samples';
 
-/** Compares placements with client libraries that take string keys. */
-
 /** Java formats an InetSocketAddress created from a host name as `name/ip:port`. */
 const resolved = (hasName: boolean, server: Server, index: number): Server =>
   hasName ? { ...server, address: `cache-${index}/${server.address}` } : server;
@@ -15,8 +15,13 @@ const resolved = (hasName: boolean, server: Server, index: number): Server =>
 test("matches spymemcached's key placement", async () => {
   const random = new Random(SEED);
   const hashes = [
-    ...['KETAMA_HASH', 'NATIVE_HASH', 'CRC_HASH', 'FNV1_64_HASH', 'FNV1A_64_HASH'],
-    ...['FNV1_32_HASH', 'FNV1A_32_HASH'],
+    'KETAMA_HASH',
+    'NATIVE_HASH',
+    'CRC_HASH',
+    'FNV1_64_HASH',
+    'FNV1A_64_HASH',
+    'FNV1_32_HASH',
+    'FNV1A_32_HASH',
   ];
   const cases = hashes.flatMap((hash) =>
     ['SPYMEMCACHED', 'LIBMEMCACHED'].flatMap((format) =>

@@ -106,7 +106,8 @@ describe.each(Object.entries(PROXIES))('a pool generated for %s', (_, proxy) => 
     expect(owners).toContain(FAILED);
     await proxy.listen(servers.slice(0, FAILED).map(({ address }) => address));
     await withDirectory(async (directory) => {
-      const [file, front] = [join(directory, pool.fileName), join(directory, 'front')];
+      const file = join(directory, pool.fileName);
+      const front = join(directory, 'front');
       await writeFile(file, proxy.configure(pool.text, front, directory));
       const askAll = () => Promise.all(KEYS.map((key) => ask(front, proxy.request(key))));
       const command = proxy.command(file, directory, String(statsPort));

@@ -5,8 +5,18 @@ import { expectSameOwners, type Comparison } from './compare';
 import { SEED, servers, pickPoolSize, sample, transportKeys } from './samples';
 
 const HASHES = [
-  ...['one_at_a_time', 'md5', 'crc16', 'crc32', 'crc32a', 'fnv1_64', 'fnv1a_64', 'fnv1_32'],
-  ...['fnv1a_32', 'hsieh', 'murmur', 'jenkins'],
+  'one_at_a_time',
+  'md5',
+  'crc16',
+  'crc32',
+  'crc32a',
+  'fnv1_64',
+  'fnv1a_64',
+  'fnv1_32',
+  'fnv1a_32',
+  'hsieh',
+  'murmur',
+  'jenkins',
 ];
 
 /** Varies aliases, weights and hash tags independently. */

@@ -190,7 +190,8 @@ describe('zkw ring place', () => {
         ...inFiles([...hashring, '@ten']),
       ]);
       const status = `/proc/${child.pid ?? ''}/status`;
-      let [peakKiB, lines] = [0, 0];
+      let peakKiB = 0;
+      let lines = 0;
       child.stdout.on('data', (chunk: Buffer) => {
         for (const byte of chunk) if (byte === 0x0a) lines++;
         const [, size] =
@@ -226,7 +227,8 @@ describe('zkw ring move', () => {
     const { stdout } = await zkwWith(keys, args);
     const placed = async (file: string): Promise<string[]> =>
       (await zkwWith(keys, ['ring', 'place', ...hashring, file])).stdout.trim().split('\n');
-    const [before, after] = [await placed('@ten'), await placed('@eleven')];
+    const before = await placed('@ten');
+    const after = await placed('@eleven');
     const expected = before.flatMap((line, i) =>
       line === after[i] ? [] : [`${line}\t${after[i]?.split('\t')[1] ?? ''}`],
     );

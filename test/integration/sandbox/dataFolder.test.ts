@@ -31,7 +31,8 @@ async function serve(...args: readonly string[]): Promise<[address: string, poin
   const child = spawn(process.execPath, [program, 'sandbox', ...args]);
   children.push(child);
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
-  const [address, pointInTime] = [await lines.next(), await lines.next()];
+  const address = await lines.next();
+  const pointInTime = await lines.next();
   return [String(address.value), String(pointInTime.value)];
 }
 

@@ -128,7 +128,9 @@ it('jumps to just before an event, then steps forward and back', async () => {
     { pick: 'One Transaction Forward' },
     { pick: 'One Transaction Back' },
     { pick: 'Latest State' },
-    ...[{ type: 'noon' }, { type: 'noon', refused: /10 minutes ago/ }, { type: '0xfff' }],
+    { type: 'noon' },
+    { type: 'noon', refused: /10 minutes ago/ },
+    { type: '0xfff' },
   );
   const folders = open(user);
   try {

@@ -1,3 +1,9 @@
+/**
+ * Runs the same random operations on a real server and on the sandbox. Values, stats, errors and
+ * watch events must all match. Zxids are compared relative to the start of a run, and timestamps
+ * only by their order.
+ */
+
 import fc from 'fast-check';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { OPEN_ACL } from '../../../src/domain/znodes/acl';
@@ -11,12 +17,6 @@ import { ensureZooKeeper } from '../../tools/zookeeper/install.mjs';
 import { startStandalone } from '../../tools/zookeeper/server.mjs';
 import { closeAll, connected, hasWatches, type Watched } from '../engineSupport';
 import { startTestSandbox, type TestSandbox } from './sandboxSupport';
-
-/**
- * Runs the same random operations on a real server and on the sandbox. Values, stats, errors and
- * watch events must all match. Zxids are compared relative to the start of a run, and timestamps
- * only by their order.
- */
 
 const RUNS = effort(10, 100);
 const SEED = seedFrom('ZK_SEED');

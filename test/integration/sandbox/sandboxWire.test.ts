@@ -1,3 +1,8 @@
+/**
+ * Checks that the sandbox matches a real server on malformed requests, session handling and zkCli
+ * output.
+ */
+
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { ConnectReply } from '../../../src/zk/engine/handshake';
 import type { JuteWriter } from '../../../src/zk/wire/juteWriter';
@@ -9,11 +14,6 @@ import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, path } from '../engineSupport';
 import { headerOf, RawClient } from '../rawClient';
 import { startTestSandbox, type TestSandbox } from './sandboxSupport';
-
-/**
- * Checks that the sandbox matches a real server on malformed requests, session handling and zkCli
- * output.
- */
 
 let real: ZkServer;
 let sandbox: TestSandbox;
@@ -96,10 +96,8 @@ const REFUSALS: Record<string, Message> = {
 };
 
 test.each(Object.entries(REFUSALS))('%s', async (_, write) => {
-  const [expected, actual] = [
-    await answerOf(real.port, write),
-    await answerOf(sandbox.server.port, write),
-  ];
+  const expected = await answerOf(real.port, write);
+  const actual = await answerOf(sandbox.server.port, write);
   expect(actual).toEqual(expected);
 });
 
@@ -227,17 +225,32 @@ function session(reply: ConnectReply | undefined): ConnectReply['session'] {
 }
 
 const SHELL_COMMANDS = [
-  ...[
-    'create /cli hello',
-    'create -s -e /cli/e- x',
-    'create -c /cli/box',
-    'create -t 60000 /cli/t',
-  ],
-  ...['ls /cli', 'ls -s /cli', 'ls -R /cli', 'get -s /cli', 'set -v 0 /cli two', 'set -v 0 /cli 3'],
-  ...['stat /cli', 'stat /nowhere', 'getAllChildrenNumber /cli', 'getEphemerals /cli'],
-  ...['addauth digest bob:secret', 'setAcl /cli auth::cdrwa', 'getAcl -s /cli'],
-  ...['setquota -n 9 /cli', 'listquota /cli', 'delquota /cli', 'listquota /cli'],
-  ...['addWatch /cli', 'create /cli/seen', 'delete /cli', 'removewatches /cli', 'sync /cli'],
+  'create /cli hello',
+  'create -s -e /cli/e- x',
+  'create -c /cli/box',
+  'create -t 60000 /cli/t',
+  'ls /cli',
+  'ls -s /cli',
+  'ls -R /cli',
+  'get -s /cli',
+  'set -v 0 /cli two',
+  'set -v 0 /cli 3',
+  'stat /cli',
+  'stat /nowhere',
+  'getAllChildrenNumber /cli',
+  'getEphemerals /cli',
+  'addauth digest bob:secret',
+  'setAcl /cli auth::cdrwa',
+  'getAcl -s /cli',
+  'setquota -n 9 /cli',
+  'listquota /cli',
+  'delquota /cli',
+  'listquota /cli',
+  'addWatch /cli',
+  'create /cli/seen',
+  'delete /cli',
+  'removewatches /cli',
+  'sync /cli',
   'deleteall /cli',
 ];
 

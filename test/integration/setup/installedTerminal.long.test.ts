@@ -1,3 +1,5 @@
+/** Tests the packaged `zkw` in the terminal of the newest VS Code, in an untrusted workspace. */
+
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,8 +8,6 @@ import { packProject } from '../../../scripts/release/pack.mjs';
 import { cleanUpAfterFailures } from '../../ui/support/failures';
 import { local, openScene, type Scene } from '../../ui/support/scene';
 import { IntegratedTerminal } from '../../ui/support/terminal';
-
-/** Tests the packaged `zkw` in the terminal of the newest VS Code, in an untrusted workspace. */
 
 let scene: Scene;
 let shell: IntegratedTerminal;

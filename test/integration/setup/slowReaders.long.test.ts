@@ -17,7 +17,9 @@ function start(...args: string[]) {
 
 it('zkw mcp reads requests no faster than its client reads the replies', async () => {
   const child = start('mcp', 'localhost:1');
-  let [sent, answered, lead] = [0, 0, 0];
+  let sent = 0;
+  let answered = 0;
+  let lead = 0;
   const send = async (): Promise<void> => {
     for (; sent < 200; sent++) {
       // The reply repeats the ID.

@@ -45,7 +45,8 @@ const zkw = (...args: string[]): Promise<Outcome> => wine([windows.node, `Z:${PR
 
 /** Under Wine, the standard streams of Node.js must be files. */
 async function wine(args: string[], variables: NodeJS.ProcessEnv = {}): Promise<Outcome> {
-  const [stdout, stderr] = [join(folder, 'stdout'), join(folder, 'stderr')];
+  const stdout = join(folder, 'stdout');
+  const stderr = join(folder, 'stderr');
   const files = await Promise.all([open(PROGRAM), open(stdout, 'w'), open(stderr, 'w')]);
   const options = {
     cwd: folder,

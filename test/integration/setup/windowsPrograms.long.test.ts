@@ -236,7 +236,8 @@ it('finishes a file that is still held open, as by a virus scanner', async () =>
   const script =
     await startScript(`import { writeFileAtomically } from './services/files/privateFile';
     const fs = require('fs');
-    const [held, { rename }] = [fs.openSync('held', 'w'), fs.promises];
+    const held = fs.openSync('held', 'w');
+    const { rename } = fs.promises;
     fs.promises.rename = (...paths) => rename(...paths).catch((error) => {
       fs.closeSync(held);
       throw error;
@@ -254,7 +255,8 @@ it('ends a step whose server keeps running, and kills a read that is canceled', 
   const daemon = `child_process.spawn(process.execPath, ['hold.cjs', 'server'], { detached: true, stdio: 'inherit' }).unref()`;
   const script =
     await startScript(`import { runServerCommand } from './services/health/check/serverCommand';
-    const [fs, stop] = [require('fs'), new AbortController()];
+    const fs = require('fs');
+    const stop = new AbortController();
     const run = (args, isAction) => runServerCommand(['node', ...args], stop.signal, { folder: '.', isAction });
     const isAlive = (name) => {
       try { return process.kill(Number(fs.readFileSync(name, 'utf8')) || NaN, 0); } catch { return false; }

@@ -8,7 +8,8 @@ import { walked, WatchProcess, zkw, zkwInProcess, zkwInShell } from '../zkwProce
 
 /** A serialized stat is 68 bytes. */
 const STAT_INTS = 17;
-const [MULTI_READ, UNIMPLEMENTED] = [22, -6];
+const MULTI_READ = 22;
+const UNIMPLEMENTED = -6;
 
 describe('zkw', () => {
   let server: ZkServer;

@@ -11,7 +11,8 @@ import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { emptyServer } from '../emptyServer';
 import { program } from '../zkwProcess';
 
-let [home, repository] = ['', ''];
+let home = '';
+let repository = '';
 
 beforeEach(async () => {
   home = await mkdtemp(join(tmpdir(), 'zkw-protections-'));

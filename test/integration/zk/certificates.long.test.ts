@@ -1,3 +1,5 @@
+/** zkCli judges each certificate. We do the same except where noted, and a refusal says why. */
+
 import { devNull } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -10,8 +12,6 @@ import { startZkCli } from '../../tools/zookeeper/zkCli.mjs';
 import { PASSPHRASE } from '../tlsFiles';
 import { zkw, type Outcome } from '../zkwProcess';
 import { ensureCertificateKinds } from './certificateKinds';
-
-/** zkCli judges each certificate. We do the same except where noted, and a refusal says why. */
 
 interface Case {
   /** The trust store. Without one, the system trusts the authority of `leaf`. */

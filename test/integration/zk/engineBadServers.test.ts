@@ -1,3 +1,5 @@
+/** Tests against fake servers that simulate other protocols, other versions and broken behavior. */
+
 import { execFileSync } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -13,16 +15,19 @@ import { itOnPosix } from '../../tools/posix';
 import { bytes, closeAll, connected, errorOf, newClient, path, until } from '../engineSupport';
 import { startFakeServer, type FakeRequest, type FakeServer } from '../fakeServer';
 
-/** Tests against fake servers that simulate other protocols, other versions and broken behavior. */
-
 let server: FakeServer | undefined;
 afterEach(async () => {
   await closeAll();
   server?.stop();
 });
 
-const [MARSHALLING_ERROR, UNIMPLEMENTED] = [-5, -6];
-const [EXISTS, GET_DATA, ADD_WATCH, SET_WATCHES, SET_WATCHES_2] = [3, 4, 106, 101, 105];
+const MARSHALLING_ERROR = -5;
+const UNIMPLEMENTED = -6;
+const EXISTS = 3;
+const GET_DATA = 4;
+const ADD_WATCH = 106;
+const SET_WATCHES = 101;
+const SET_WATCHES_2 = 105;
 
 async function fake(script: Parameters<typeof startFakeServer>[0]): Promise<string> {
   server = await startFakeServer(script);

@@ -1,3 +1,9 @@
+/**
+ * Runs the same random operations through three independent clients, each under its own root: ours,
+ * the unmodified `node-zookeeper-client` package, and kazoo. Their results, stats, errors and watch
+ * events must match. A failing run prints its seed; set `ZK_SEED` to reproduce it.
+ */
+
 import fc from 'fast-check';
 import * as raw from 'node-zookeeper-client';
 import { expect, test } from 'vitest';
@@ -9,12 +15,6 @@ import { effort, seedFrom } from '../../tools/long';
 import { emptyServer } from '../emptyServer';
 import { closeAll, connected, until } from '../engineSupport';
 import { startTestSandbox } from '../sandbox/sandboxSupport';
-
-/**
- * Runs the same random operations through three independent clients, each under its own root: ours,
- * the unmodified `node-zookeeper-client` package, and kazoo. Their results, stats, errors and watch
- * events must match. A failing run prints its seed; set `ZK_SEED` to reproduce it.
- */
 
 const RUNS = effort(2, 40);
 const SEED = seedFrom('ZK_SEED');
@@ -355,11 +355,9 @@ test.each([
           for (const [index, step] of list.entries()) {
             steps++;
             const label = `step ${index + 1}: ${JSON.stringify(step)}`;
-            const [a, b, c] = [
-              await engine.run(step),
-              await untouched.run(step),
-              await python.run(step),
-            ];
+            const a = await engine.run(step);
+            const b = await untouched.run(step);
+            const c = await python.run(step);
             expect(a, `${label}, package`).toEqual(b);
             expect(a, `${label}, kazoo`).toEqual(c);
             const events = await engine.takeEvents();

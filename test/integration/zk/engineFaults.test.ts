@@ -1,3 +1,8 @@
+/**
+ * Network faults between the client and a real server. The D numbers in titles refer to known
+ * defects.
+ */
+
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -22,11 +27,6 @@ import {
   until,
   type Watched,
 } from '../engineSupport';
-
-/**
- * Network faults between the client and a real server. The D numbers in titles refer to known
- * defects.
- */
 
 let server: ZkServer;
 let proxy: Awaited<ReturnType<typeof startProxy>>;
@@ -328,7 +328,8 @@ describe('connecting', () => {
   });
 
   test('tries each server until one responds', async () => {
-    const [dead, alive] = [await startProxy(server), proxy];
+    const dead = await startProxy(server);
+    const alive = proxy;
     dead.refuse();
     const hosts = [dead, dead, dead, alive].map(({ connectString }) => connectString).join(',');
     for (let i = 0; i < 5; i++) await connected(hosts);
@@ -346,7 +347,8 @@ describe('high load and edge cases', () => {
       return process.cpuUsage(start).user;
     };
     await read(2_000);
-    const [few, many] = [await read(2_000), await read(20_000)];
+    const few = await read(2_000);
+    const many = await read(20_000);
     expect(many / few).toBeLessThan(25);
   });
 

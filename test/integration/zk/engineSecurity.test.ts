@@ -1,3 +1,5 @@
+/** One server with a TLS port, SASL DIGEST-MD5, X.509 identities and enforced quotas. */
+
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
@@ -15,8 +17,6 @@ import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import { startStandalone } from '../../tools/zookeeper/server.mjs';
 import { bytes, closeAll, connected, errorOf, lost, newClient, path } from '../engineSupport';
 import { makeTlsFiles, PASSPHRASE, type TlsFiles } from '../tlsFiles';
-
-/** One server with a TLS port, SASL DIGEST-MD5, X.509 identities and enforced quotas. */
 
 let files: TlsFiles;
 let server: Awaited<ReturnType<typeof startStandalone>>;

@@ -1,3 +1,9 @@
+/**
+ * Injects random network faults under load. Every request must settle in time, every acknowledged
+ * write must persist, and a recursive watch must keep reporting changes. The seed is in the test
+ * title; set `ZK_SEED` to reproduce a run.
+ */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeAll, expect, test } from 'vitest';
 import { Random } from '../../../src/base/random';
@@ -8,12 +14,6 @@ import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, path, text, until } from '../engineSupport';
-
-/**
- * Injects random network faults under load. Every request must settle in time, every acknowledged
- * write must persist, and a recursive watch must keep reporting changes. The seed is in the test
- * title; set `ZK_SEED` to reproduce a run.
- */
 
 const SECONDS = 60;
 const SEED = seedFrom('ZK_SEED');
@@ -57,7 +57,9 @@ test(
     await client.addWatch(path('/soak'), 'recursive');
 
     let isOver = false;
-    let [asked, failed, slowestMs] = [0, 0, 0];
+    let asked = 0;
+    let failed = 0;
+    let slowestMs = 0;
     const attempt = async (request: () => Promise<unknown>): Promise<boolean> => {
       asked++;
       const start = performance.now();

@@ -1,3 +1,5 @@
+/** Misbehaving servers that could trigger a reconnect storm. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger';
@@ -6,8 +8,6 @@ import { ZnodeCache } from '../../../src/zk/cache/znodeCache';
 import { effort } from '../../tools/long';
 import { closeAll, newClient } from '../engineSupport';
 import { startFakeServer, type FakeConnection, type FakeRequest } from '../fakeServer';
-
-/** Misbehaving servers that could trigger a reconnect storm. */
 
 const SECONDS = effort(4, 60);
 

@@ -1,3 +1,5 @@
+/** Tests against servers that end the session on an unknown opcode, as ClickHouse Keeper does. */
+
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger';
 import { ROOT } from '../../../src/domain/znodes/path';
@@ -9,8 +11,6 @@ import { startKeeper, type KeeperServer } from '../keeperServer';
 import { walked, WatchProcess } from '../zkwProcess';
 import { planAndRun } from '../znodes/editCopySupport';
 import { Editing } from '../znodes/editSupport';
-
-/** Tests against servers that end the session on an unknown opcode, as ClickHouse Keeper does. */
 
 let server: ZkServer;
 let keeper: KeeperServer;

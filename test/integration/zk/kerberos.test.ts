@@ -1,3 +1,8 @@
+/**
+ * A KDC and two servers: `zookeeper/localhost`, and `zookeeper/zk.test`, whose host name is not in
+ * DNS.
+ */
+
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { cp, mkdir, symlink, writeFile } from 'node:fs/promises';
@@ -14,11 +19,6 @@ import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs
 import { emptyServer } from '../emptyServer';
 import { closeAll, connected, errorOf, newClient } from '../engineSupport';
 import { program, zkw } from '../zkwProcess';
-
-/**
- * A KDC and two servers: `zookeeper/localhost`, and `zookeeper/zk.test`, whose host name is not in
- * DNS.
- */
 
 let kerberos: Awaited<ReturnType<typeof startKerberos>>;
 let local: ZkServer;

@@ -1,3 +1,7 @@
+/**
+ * Tests TLS, client certificates, SASL and multiple identities in the connection wizard and `zkw`.
+ */
+
 import { execFileSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
@@ -19,10 +23,6 @@ import { bytes, closeAll, connected, path } from '../engineSupport';
 import { Terminal } from '../terminal';
 import { makeTlsFiles, OTHER_PASSPHRASE, PASSPHRASE, type TlsFiles } from '../tlsFiles';
 import { program, zkwInProcess } from '../zkwProcess';
-
-/**
- * Tests TLS, client certificates, SASL and multiple identities in the connection wizard and `zkw`.
- */
 
 type Server = Awaited<ReturnType<typeof startStandalone>>;
 

@@ -1,3 +1,8 @@
+/**
+ * Uses two servers: one allows all commands, including over TLS and HTTPS, and the other whitelists
+ * only `ruok`.
+ */
+
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -28,11 +33,6 @@ import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs
 import { runZkCli } from '../../tools/zookeeper/zkCli.mjs';
 import { bytes, closeAll, connected, errorOf, path } from '../engineSupport';
 import { makeTlsFiles, PASSPHRASE, type TlsFiles } from '../tlsFiles';
-
-/**
- * Uses two servers: one allows all commands, including over TLS and HTTPS, and the other whitelists
- * only `ruok`.
- */
 
 const HOST = '127.0.0.1';
 const VERSION: unknown = expect.stringContaining(process.env['ZKW_ZOOKEEPER'] ?? '3.');

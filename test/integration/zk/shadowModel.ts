@@ -120,7 +120,8 @@ export class ShadowModel {
     } else this.effect.foreign.add(path);
     if (next) this.znodes.set(path, next);
     else this.znodes.delete(path);
-    const [last, now] = [this.lastVersions(path), next ?? before];
+    const last = this.lastVersions(path);
+    const now = next ?? before;
     this.last.set(path, {
       version: Math.max(last.version, now?.version ?? 0),
       aversion: Math.max(last.aversion, now?.aversion ?? 0),

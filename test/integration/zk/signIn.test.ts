@@ -31,7 +31,9 @@ const login = (user: string, password = `${user}-secret`): Answer[] => [
   { type: password },
 ];
 const GIVE_UP = { press: undefined };
-const [KAFKA, BOB, EVE] = [path('/for-kafka'), path('/for-bob'), path('/eve-writes')];
+const KAFKA = path('/for-kafka');
+const BOB = path('/for-bob');
+const EVE = path('/eve-writes');
 
 afterAll(closeAll);
 

@@ -1,3 +1,5 @@
+/** What users read when TLS fails. It must be the same on OpenSSL and on Electron's BoringSSL. */
+
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { createServer as createHttpsServer } from 'node:https';
@@ -8,8 +10,6 @@ import { readAdminCommand } from '../../../src/zk/admin/adminServer';
 import { emptyServer } from '../emptyServer';
 import { makeTlsFiles, type TlsFiles } from '../tlsFiles';
 import { zkw, zkwInProcess } from '../zkwProcess';
-
-/** What users read when TLS fails. It must be the same on OpenSSL and on Electron's BoringSSL. */
 
 let files: TlsFiles;
 

@@ -1,3 +1,5 @@
+/* Another client changes an ACL during a long write, which no version check on the server notices. */
+
 import { afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { OPEN_ACL } from '../../../src/domain/znodes/acl';
 import { listCopyChanges } from '../../../src/services/znodes/changes/plans/copyChanges';
@@ -12,8 +14,6 @@ import { ANN, BOB, LOGIN, parseAcl } from './changeScene';
 import { planAndRun, planOrThrow, run } from './editCopySupport';
 import { Editing } from './editSupport';
 
-/* Another client changes an ACL during a long write, which no version check on the server notices. */
-
 let address: string;
 let editing: Editing;
 let other: ZkClient;
@@ -27,7 +27,8 @@ beforeAll(async () => {
   address = (await emptyServer()).connectString;
 });
 beforeEach(async () => {
-  [from, to] = [`/from${count}`, `/to${count++}`];
+  from = `/from${count}`;
+  to = `/to${count++}`;
   other = (await connected(address)).client;
   const credentials = [{ scheme: 'digest', auth: bytes(LOGIN) }];
   const { client } = await connected(address, { credentials });

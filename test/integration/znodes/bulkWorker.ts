@@ -1,3 +1,9 @@
+/*
+ * `bulkWorker writer connectString source target`: one bulk change of the extension, in a process that a
+ * test can kill. Like `zkw`, it prints to standard output once the change is planned, reports its counts
+ * on standard error, and journals below XDG_STATE_HOME, so that `zkw undo` can revert it.
+ */
+
 import { resolveEnsemble } from '../../../src/cli/shared/ensemble';
 import { openJournal } from '../../../src/cli/znodes/runChange';
 import { isProblems } from '../../../src/domain/common/problem';
@@ -24,12 +30,6 @@ import { RateLimiter } from '../../../src/zk/api/rateLimiter';
 import { Writer } from '../../../src/zk/api/writer';
 import { createNodeClient } from '../../../src/zk/engine/nodeClient';
 import type { Session } from '../../../src/zk/sessions';
-
-/*
- * `bulkWorker writer connectString source target`: one bulk change of the extension, in a process that a
- * test can kill. Like `zkw`, it prints to standard output once the change is planned, reports its counts
- * on standard error, and journals below XDG_STATE_HOME, so that `zkw undo` can revert it.
- */
 
 export type WorkerWriter = keyof typeof WRITERS;
 

@@ -63,7 +63,8 @@ it(
     await kazoo.create('/done');
     await client.sync(path('/'));
 
-    const [text, json] = [await stopText(), await stopJson()];
+    const text = await stopText();
+    const json = await stopJson();
     const locks = PER_SECOND * SECONDS;
     expect(texts('/', '10.0.1.11')).toContain(LEFT);
     expect(text).toContain(SKIPPED);

@@ -1,3 +1,5 @@
+/** Details of the change pipeline. `changeRules.test.ts` has the rules that every writer must follow. */
+
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { deflateSync } from 'node:zlib';
@@ -20,8 +22,6 @@ import { bytes, closeAll, path } from '../engineSupport';
 import { zkwUndo } from '../zkwProcess';
 import { ANN, BOB, connectWitnesses, LOGIN, Scene, type Witnesses } from './changeScene';
 import { compare, createWindow, zkwAs } from './changeWriters';
-
-/** Details of the change pipeline. `changeRules.test.ts` has the rules that every writer must follow. */
 
 const PRIVATE = `${ANN}:cdrwa`;
 

@@ -125,7 +125,8 @@ test(
               const content = readFileSync(file);
               writeFileSync(file, content.subarray(0, Math.floor(content.length * step.cut)));
             }
-            const [existed, couldRead] = [await scene.read(top), await readAnonymously(scene)];
+            const existed = await scene.read(top);
+            const couldRead = await readAnonymously(scene);
             scene.login = step.importer;
             const { stderr } = await zkwAs(
               scene,

@@ -1,3 +1,8 @@
+/**
+ * Tests the bulk writers against the safety rules, on a real server. `npm test` runs each rule once
+ * per front end, and `npm run test:long` with every writer that it applies to.
+ */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
@@ -19,11 +24,6 @@ import {
   type Witnesses,
 } from './changeScene';
 import { TARGET_NAME, undoLast, WRITERS, type BulkWriter, type Operation } from './changeWriters';
-
-/**
- * Tests the bulk writers against the safety rules, on a real server. `npm test` runs each rule once
- * per front end, and `npm run test:long` with every writer that it applies to.
- */
 
 interface Rule {
   readonly title: string;
@@ -450,7 +450,9 @@ describe('the list of writers', () => {
   test('includes every module that uses the pipeline', () => {
     // These write one value that the user typed. zkwWrites, editZnodes and save.test.ts cover them.
     const single = [
-      ...['src/cli/znodes/create.ts', 'src/cli/znodes/set.ts', 'src/ui/znodes/edit/acl.ts'],
+      'src/cli/znodes/create.ts',
+      'src/cli/znodes/set.ts',
+      'src/ui/znodes/edit/acl.ts',
       'src/ui/znodes/documents/save.ts',
       'src/ui/znodes/documents/valueFiles.ts',
       // This one plans its writes as zkw import does. zkwActing.test.ts covers the rest.

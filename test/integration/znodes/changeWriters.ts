@@ -210,7 +210,8 @@ export function undoLast(scene: Scene, frontend: BulkWriter['frontend']): Promis
  */
 async function undoToSource(scene: Scene, frontend: BulkWriter['frontend']): Promise<Transcript> {
   const { admin } = scene.witnesses;
-  const [wanted, original] = [await scene.read(scene.source), await scene.read()];
+  const wanted = await scene.read(scene.source);
+  const original = await scene.read();
   for (const [top, tree, other] of [
     [scene.source, wanted, original],
     [scene.target, original, wanted],
@@ -245,7 +246,8 @@ function forEachValue(
   command: (at: ZPath, data: Uint8Array, window: Window) => Promise<void>,
 ): Promise<Transcript> {
   return inWindow(scene, async (window) => {
-    const [wanted, present] = [await scene.read(scene.source), await scene.read()];
+    const wanted = await scene.read(scene.source);
+    const present = await scene.read();
     for (const [below, value] of Object.entries(wanted)) {
       if (typeof value !== 'string' || value === present[below]) continue;
       await command(path(scene.target + below), Buffer.from(value), window);

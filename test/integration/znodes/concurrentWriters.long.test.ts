@@ -1,3 +1,9 @@
+/*
+ * In each round, a bulk writer changes a subtree while a rival writes to it, and a fault interrupts the
+ * change. Then `zkw undo` reverts it, again next to the rival. The seed fixes the trees, the fault and the
+ * rival's requests, but not how the processes interleave.
+ */
+
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -19,12 +25,6 @@ import { closeAll, connected, path, until } from '../engineSupport';
 import { zkwInProcess, nameChange } from '../zkwProcess';
 import type { WorkerWriter } from './bulkWorker';
 import { createTrees, Rival, takeSnapshot, type Snapshot } from './concurrentWritersSupport';
-
-/*
- * In each round, a bulk writer changes a subtree while a rival writes to it, and a fault interrupts the
- * change. Then `zkw undo` reverts it, again next to the rival. The seed fixes the trees, the fault and the
- * rival's requests, but not how the processes interleave.
- */
 
 const ROUNDS = 50;
 const SEED = seedFrom('ZKW_WRITERS_SEED');
@@ -121,7 +121,8 @@ function startWriter(args: readonly string[], root: ZPath, onPlanned: () => void
 }
 
 async function prepareCommand(writer: BulkWriter, root: ZPath): Promise<string[]> {
-  const [source, target] = [`${root}/source`, `${root}/target`];
+  const source = `${root}/source`;
+  const target = `${root}/target`;
   if (writer !== 'import') return [worker, writer, proxied, source, target];
   const file = join(folder, `${root}.yaml`);
   const exported = await zkwInProcess(['export', ensemble.connectString, source, '--output', file]);

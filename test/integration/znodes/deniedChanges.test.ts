@@ -1,3 +1,5 @@
+/* Changes that an ACL would stop halfway. */
+
 import { afterAll, afterEach, beforeEach, expect, test } from 'vitest';
 import { Canceled, SignInWanted } from '../../../src/ui/shared/prompts/prompter';
 import { copyZnodes } from '../../../src/ui/znodes/edit/copy';
@@ -5,8 +7,6 @@ import { emptyServer } from '../emptyServer';
 import { closeAll, path } from '../engineSupport';
 import { BOB, connectWitnesses, Scene } from './changeScene';
 import { createWindow, zkwAs } from './changeWriters';
-
-/* Changes that an ACL would stop halfway. */
 
 const FAT = 'x'.repeat(100_000);
 /** Too large to move in one transaction. */

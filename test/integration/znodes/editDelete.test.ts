@@ -1,3 +1,5 @@
+/** Deletes subtrees on a real server, with concurrent writes and connection failures. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { ZPath } from '../../../src/domain/znodes/path';
@@ -9,8 +11,6 @@ import type { ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, path } from '../engineSupport';
 import { Editing } from './editSupport';
-
-/** Deletes subtrees on a real server, with concurrent writes and connection failures. */
 
 const OPEN = { scheme: 'world', id: 'anyone', permissions: 31 };
 const MULTI = 14;
@@ -205,7 +205,8 @@ describe('deleteTree', () => {
     let isFirst = true;
     const slow = Object.assign(Object.create(writer) as typeof writer, {
       transaction: async (steps: Parameters<typeof writer.transaction>[0]) => {
-        const [wasFirst] = [isFirst, (isFirst = false)];
+        const wasFirst = isFirst;
+        isFirst = false;
         if (wasFirst) await other.client.delete(steps[5]?.path ?? path('/'), -1);
         return writer.transaction(steps);
       },

@@ -1,3 +1,5 @@
+/** Copies and moves subtrees on a real server, with concurrent writes and connection failures. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { ZPath } from '../../../src/domain/znodes/path';
@@ -12,8 +14,6 @@ import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, path } from '../engineSupport';
 import { planAndRun, rebaseTree, tryPlan, planOrThrow, run } from './editCopySupport';
 import { Editing } from './editSupport';
-
-/** Copies and moves subtrees on a real server, with concurrent writes and connection failures. */
 
 const OPEN = { scheme: 'world', id: 'anyone', permissions: 31 };
 const AUTH = { scheme: 'auth', id: '', permissions: 31 };
@@ -37,7 +37,8 @@ beforeAll(async () => {
 });
 beforeEach(async () => {
   root = `/case${count++}`;
-  [from, to] = [`${root}/from`, `${root}/to`];
+  from = `${root}/from`;
+  to = `${root}/to`;
   editing = new Editing((await connected(server.connectString)).client);
   other = new Editing((await connected(server.connectString)).client);
   await editing.create(root);
@@ -153,7 +154,9 @@ describe('a move', () => {
       deleted: 1,
     });
     expect(await editing.tree(`${root}/new`)).toEqual([
-      ...[`${root}/new=`, `${root}/new/above=`, `${target}=data`],
+      `${root}/new=`,
+      `${root}/new/above=`,
+      `${target}=data`,
     ]);
     await editing.restore(await editing.plan());
     expect(await editing.client.exists(path(`${root}/new`))).toBeUndefined();
@@ -226,12 +229,17 @@ describe('an existing target znode', () => {
     });
     expect(await editing.tree(from)).toEqual([`${from}=1`, `${from}/other=ours`]);
     expect(await editing.tree(to)).toEqual([
-      ...[`${to}=1`, `${to}/more=m`, `${to}/new=n`, `${to}/other=theirs`, `${to}/same=s`],
+      `${to}=1`,
+      `${to}/more=m`,
+      `${to}/new=n`,
+      `${to}/other=theirs`,
+      `${to}/same=s`,
     ]);
   });
 
   test('is overwritten, and restored by undo', async () => {
-    const [before, theirs] = [await editing.tree(from), await editing.tree(to)];
+    const before = await editing.tree(from);
+    const theirs = await editing.tree(to);
     const outcome = await planAndRun(editing, 'move', from, to, { conflicts: 'overwrite' });
     expect(outcome).toMatchObject({ created: 1, updated: 1, deleted: 4 });
     expect(await editing.tree(to)).toContain(`${to}/other=ours`);
@@ -296,7 +304,8 @@ describe('a move stops without losing data when', () => {
     await fill(10);
     const plan = await planOrThrow(editing, 'move', from, to);
     await meanwhile();
-    const [source, target] = [await other.tree(from), await other.tree(to)];
+    const source = await other.tree(from);
+    const target = await other.tree(to);
     const outcome = await run(editing, plan);
     expect(outcome).toMatchObject({ created: 0, deleted: 0, stop: { reason } });
     expect(await other.tree(from)).toEqual(source);

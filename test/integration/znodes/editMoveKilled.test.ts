@@ -1,3 +1,5 @@
+/** Kills a window during a 2 MB move, then repeats or undoes the move in a new window. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -24,8 +26,6 @@ import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, path, until } from '../engineSupport';
 import { planAndRun, rebaseTree } from './editCopySupport';
 import { Editing } from './editSupport';
-
-/** Kills a window during a 2 MB move, then repeats or undoes the move in a new window. */
 
 const WRITES = new Set<number | string>([OpCode.create, OpCode.create2, OpCode.multi]);
 
@@ -132,7 +132,8 @@ function openWindow({ client, writer }: Editing, undoFolder: string) {
 
 async function interruptMove(at: number) {
   const root = `/killed${count++}`;
-  const [from, to] = [`${root}/from`, `${root}/to`];
+  const from = `${root}/from`;
+  const to = `${root}/to`;
   const editing = new Editing((await connected(server.connectString)).client);
   onTestFinished(() => editing.dispose());
   const before = await fill(editing, root);
@@ -177,7 +178,8 @@ describe.each(effort([100, 135], [3, 100, 135, 138]))('a move killed at transact
 
 test('a move that finished just before its window crashed gets no warning, and can be undone', async () => {
   const root = `/killed${count++}`;
-  const [from, to] = [`${root}/from`, `${root}/to`];
+  const from = `${root}/from`;
+  const to = `${root}/to`;
   const { client } = await connected(server.connectString);
   const dying = Object.create(client, {
     transaction: {
@@ -187,7 +189,8 @@ test('a move that finished just before its window crashed gets no warning, and c
       },
     },
   }) as typeof client;
-  const [editing, dead] = [new Editing(client), new Editing(dying)];
+  const editing = new Editing(client);
+  const dead = new Editing(dying);
   await editing.create(root, from, `${from}/a=A`, `${from}/b=B`);
   const before = await editing.tree(root);
   void planAndRun(dead, 'move', from, to);

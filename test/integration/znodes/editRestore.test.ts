@@ -1,3 +1,7 @@
+/**
+ * Undoes changes on a real server: what is restored, what can't be, and what must not be touched.
+ */
+
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { applyChanges } from '../../../src/services/znodes/changes/changeSet';
 import { describeRefusals } from '../../../src/services/znodes/changes/changeText';
@@ -13,10 +17,6 @@ import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, errorOf, path } from '../engineSupport';
 import { planAndRun } from './editCopySupport';
 import { Editing } from './editSupport';
-
-/**
- * Undoes changes on a real server: what is restored, what can't be, and what must not be touched.
- */
 
 const MULTI = 14;
 const SET_DATA = 5;

@@ -1,3 +1,5 @@
+/** Tests the create, ACL and quota commands through their prompts, on a real server. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,8 +27,6 @@ import { ScriptedUser, type Answer } from '../../fakes/scriptedUser';
 import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, countRequests, errorOf, path, text } from '../engineSupport';
-
-/** Tests the create, ACL and quota commands through their prompts, on a real server. */
 
 let server: ZkServer;
 let sessions: Sessions;
@@ -163,15 +163,12 @@ describe('creating a znode', () => {
   test('confirms missing parents, and creates and undoes them together with the znode', async () => {
     const session = await open();
     const user = new ScriptedUser(
-      ...[
-        { type: 'a//x', refused: /two slashes/ },
-        { type: 'a/../b', refused: /does not allow/ },
-      ],
-      ...[
-        { type: 'a\u0007', refused: /U\+0007/ },
-        { type: '', refused: /Enter a name/ },
-      ],
-      ...[{ type: 'p/q/r' }, { type: '"grüße"' }],
+      { type: 'a//x', refused: /two slashes/ },
+      { type: 'a/../b', refused: /does not allow/ },
+      { type: 'a\u0007', refused: /U\+0007/ },
+      { type: '', refused: /Enter a name/ },
+      { type: 'p/q/r' },
+      { type: '"grüße"' },
       'yes',
     );
     await create(at(session, '/'), user);
@@ -264,7 +261,10 @@ describe('creating a znode', () => {
     writeFileSync(file, new Uint8Array(1_100_000));
     const typed = { type: 'x'.repeat(1_100_000), refused: /1\.05 MiB.*maxBuffer/ };
     const user = new ScriptedUser(
-      ...[{ button: 'large' }, { pick: 'Data' }, { pick: 'From a file…' }, { file }],
+      { button: 'large' },
+      { pick: 'Data' },
+      { pick: 'From a file…' },
+      { file },
       ...([{ pick: 'Ask in the next step' }, { pick: 'Done' }, 'accept', typed, 'cancel'] as const),
     );
     await expect(create(at(session, '/'), user)).rejects.toThrow('canceled');
@@ -318,9 +318,14 @@ describe('editing an ACL', () => {
     const session = await open('bob:b');
     await session.writer.create(path('/acl'), bytes('stays'));
     const user = new ScriptedUser(
-      ...[{ pick: 'Add an entry…' }, { pick: 'A user with a password…' }],
-      ...[{ type: 'bob' }, { type: 'b' }, { many: ['read', 'write', 'admin'] }],
-      ...[{ pick: 'Anyone' }, { pick: 'Change the permissions…' }, { many: ['read'] }],
+      { pick: 'Add an entry…' },
+      { pick: 'A user with a password…' },
+      { type: 'bob' },
+      { type: 'b' },
+      { many: ['read', 'write', 'admin'] },
+      { pick: 'Anyone' },
+      { pick: 'Change the permissions…' },
+      { many: ['read'] },
       { pick: 'Save' },
       'yes', // other clients lose access
     );
@@ -365,13 +370,16 @@ describe('editing an ACL', () => {
   ])(
     'says who can do what, as the server then decides: $name',
     async ({ name, app, anyone, isFrozen }) => {
-      const [anonymous, signedIn] = [await open(), await open('app:a')];
+      const anonymous = await open();
+      const signedIn = await open('app:a');
       const root = `/outcome-${name}`;
       for (const each of [root, `${root}/old`])
         await anonymous.writer.create(path(each), bytes(''));
       const user = new ScriptedUser(
-        ...[{ pick: 'Add an entry…' }, { pick: 'A user with a password…' }],
-        ...[{ type: 'app' }, { type: 'a' }],
+        { pick: 'Add an entry…' },
+        { pick: 'A user with a password…' },
+        { type: 'app' },
+        { type: 'a' },
         app ? { many: app } : 'pickActive',
         { pick: 'Anyone' },
         ...(anyone.length > 0
@@ -404,7 +412,9 @@ describe('editing an ACL', () => {
     const anyone = { scheme: 'world', id: 'anyone', permissions: PERMISSIONS.admin };
     await session.writer.create(path('/unread'), bytes(''), { acl: [anyone] });
     const user = new ScriptedUser(
-      ...[{ pick: 'Anyone' }, { pick: 'Change the permissions…' }, { many: ['read', 'admin'] }],
+      { pick: 'Anyone' },
+      { pick: 'Change the permissions…' },
+      { many: ['read', 'admin'] },
       { pick: 'Save' },
       'yes', // clients without credentials gain access
     );
@@ -419,7 +429,9 @@ describe('editing an ACL', () => {
     const session = await open('bob:b');
     await session.writer.create(path('/lock'), bytes(''));
     const toRead: Answer[] = [
-      ...[{ pick: 'Anyone' }, { pick: 'Change the permissions…' }, { many: ['read'] }],
+      { pick: 'Anyone' },
+      { pick: 'Change the permissions…' },
+      { many: ['read'] },
       { pick: 'Save' },
     ];
     const user = new ScriptedUser(...toRead, 'no');
@@ -490,12 +502,12 @@ describe('editing an ACL', () => {
     const alices = [alice, readable];
     await session.writer.create(path('/tree/alices'), bytes(''), { acl: alices });
     const user = new ScriptedUser(
-      ...[{ pick: 'Add an entry…' }, { pick: 'An address or a network…' }, { type: '10.0.0.0/8' }],
-      ...[
-        { many: ['read'] },
-        { pick: 'Replace every ACL in the subtree with this list…' },
-        'yes' as const,
-      ],
+      { pick: 'Add an entry…' },
+      { pick: 'An address or a network…' },
+      { type: '10.0.0.0/8' },
+      { many: ['read'] },
+      { pick: 'Replace every ACL in the subtree with this list…' },
+      'yes' as const,
     );
     await acl(at(session, '/tree'), user);
     expect(user.asked.at(-1)).toMatch(
@@ -517,17 +529,18 @@ describe('editing an ACL', () => {
     const user = (name: string, permissions: number) => {
       return { scheme: 'digest', id: digestId(name, name.charAt(0)), permissions };
     };
-    const [bob, eve, alice] = [user('bob', 31), user('eve', 1), user('alice', 3)];
+    const bob = user('bob', 31);
+    const eve = user('eve', 1);
+    const alice = user('alice', 3);
     await session.writer.create(path('/team'), bytes(''), { acl: [bob, eve] });
     await session.writer.create(path('/team/a'), bytes(''), { acl: [bob, alice, user('eve', 3)] });
     const editor = new ScriptedUser(
-      ...[{ pick: 'User eve' }, { pick: 'Remove the entry' }],
-      ...[
-        { pick: 'Add an entry…' },
-        { pick: 'An address or a network…' },
-        { type: '10.0.0.1' },
-        { many: ['read'] },
-      ],
+      { pick: 'User eve' },
+      { pick: 'Remove the entry' },
+      { pick: 'Add an entry…' },
+      { pick: 'An address or a network…' },
+      { type: '10.0.0.1' },
+      { many: ['read'] },
       { pick: 'Save, and make the same edits below…' },
       'yes',
     );

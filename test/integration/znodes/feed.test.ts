@@ -71,7 +71,9 @@ for (const [fault, test] of [
   ['expired', longIt],
 ] as const) {
   test(`lists kazoo's changes in order, or marks a gap: ${fault} (ZKW_FEED_SEED=${SEED})`, async () => {
-    const [root, random, existing] = [`/${fault}`, new Random(SEED), new Set<string>()];
+    const root = `/${fault}`;
+    const random = new Random(SEED);
+    const existing = new Set<string>();
     await kazoo.create(root);
     const { client, proxy, events, isWatching, lines } = await watch(
       root,
@@ -187,10 +189,8 @@ it('groups what a session registered, and names holders by value or by session',
 
 it('does not say that a restarted instance left when its old session ends', async () => {
   const { lines } = await watch('/restart');
-  const [old, restarted] = [
-    await startKazoo(server.connectString),
-    await startKazoo(server.connectString),
-  ];
+  const old = await startKazoo(server.connectString);
+  const restarted = await startKazoo(server.connectString);
   for (const [pid, owner] of [old, restarted].entries()) {
     const name = encodeURIComponent(`dubbo://10.0.1.11:80/s?pid=${pid}`);
     for (const service of ['a', 'b'])
@@ -341,10 +341,8 @@ it('names the field that changed, unless the connection or the ACL hides values'
   const acl = [{ scheme: 'ip', id: '127.0.0.1', permissions: 31 }];
   await kazoo.create('/fields/open', '{"customer":100}', { makepath: true });
   await client.create(path('/fields/closed'), bytes('{"customer":100}'), { acl });
-  const [dev, production] = [
-    await watch('/fields'),
-    await watch('/fields', { access: () => 'addresses' }),
-  ];
+  const dev = await watch('/fields');
+  const production = await watch('/fields', { access: () => 'addresses' });
   for (const name of ['open', 'closed']) await kazoo.set(`/fields/${name}`, '{"customer":250}');
   expect((await dev.lines()).slice(-2)).toEqual([
     '/fields/open · customer: 100 → 250',

@@ -1,3 +1,5 @@
+/* Each habit must succeed, print and change what it does in the tool that it comes from. */
+
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
@@ -20,8 +22,6 @@ import { SERVER_LOGGING } from '../../tools/zookeeper/prepare.mjs';
 import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs';
 import { runZkCli, startZkCli } from '../../tools/zookeeper/zkCli.mjs';
 import { program, zkwInProcess } from '../zkwProcess';
-
-/* Each habit must succeed, print and change what it does in the tool that it comes from. */
 
 const SLOW = { timeout: 180_000 };
 let server: ZkServer;
@@ -177,7 +177,8 @@ test('-waitforconnection and --timeout wait for a server to start', SLOW, async 
   expect(performance.now() - start).toBeGreaterThanOrEqual(1_000);
 
   const zkCli = await startZkCli(toArguments(WAIT_LINE), '3.9.6', SERVER_LOGGING);
-  const [theirs, exited] = [follow(zkCli), once(zkCli, 'close')];
+  const theirs = follow(zkCli);
+  const exited = once(zkCli, 'close');
   dials.mockClear();
   const ours = zkw(WAIT_LINE);
   await expect.poll(theirs, SLOW).toContain('Connection refused');

@@ -1,3 +1,5 @@
+/* Interleavings that `concurrentWriters.long.test.ts` only hits by chance. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,8 +17,6 @@ import { RateLimiter } from '../../../src/zk/api/rateLimiter';
 import { Writer } from '../../../src/zk/api/writer';
 import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, path } from '../engineSupport';
-
-/* Interleavings that `concurrentWriters.long.test.ts` only hits by chance. */
 
 const rateLimiter = new RateLimiter({ perSecond: undefined });
 let client: ZkClient;
@@ -74,11 +74,9 @@ test('undo removes an interim ACL that a lost connection left in place', async (
 });
 
 test('a transaction without a reply stays journaled if another client has set its first znode', async () => {
-  const [parent, first, second] = [
-    path('/unanswered'),
-    path('/unanswered/a'),
-    path('/unanswered/b'),
-  ];
+  const parent = path('/unanswered');
+  const first = path('/unanswered/a');
+  const second = path('/unanswered/b');
   await client.create(parent, bytes(''));
   const draft = {
     data: bytes('ours'),

@@ -20,7 +20,8 @@ it.each([
     const { connectString } = await emptyServer();
     const editing = new Editing((await connected(connectString)).client);
     onTestFinished(() => editing.dispose());
-    const [top, file] = [`/${name}`, join(editing.folder, 'app.properties')];
+    const top = `/${name}`;
+    const file = join(editing.folder, 'app.properties');
     const znodes = (list: string) => [`${top}=`, ...list.split(' ').map((at) => `${top}/${at}`)];
     await editing.create(...znodes(existing));
     await writeFile(
@@ -42,7 +43,8 @@ it.each([
   const { connectString } = await emptyServer();
   const editing = new Editing((await connected(connectString)).client);
   onTestFinished(() => editing.dispose());
-  const [top, file] = [`/list${flag}`, join(editing.folder, 'app.yml')];
+  const top = `/list${flag}`;
+  const file = join(editing.folder, 'app.yml');
   const znodes = (list: string) => [`${top}=`, ...list.split(' ').map((at) => `${top}/${at}`)];
   await editing.create(...znodes('hosts[0]=a hosts[1]=b other[1]=x'));
   await writeFile(file, 'hosts: [c]\n');

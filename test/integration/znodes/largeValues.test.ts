@@ -1,3 +1,5 @@
+/** Runs `zkw` against a server with a raised `jute.maxbuffer`, and checks the result with kazoo. */
+
 import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startKazoo, type Kazoo } from '../../tools/kazoo.mjs';
@@ -5,8 +7,6 @@ import { saveConnections } from '../../tools/savedConnections';
 import { startStandalone } from '../../tools/zookeeper/server.mjs';
 import type { ZkServer } from '../../tools/zookeeper/zkServer.mjs';
 import { zkwInProcess, zkwInShell, zkwUndo } from '../zkwProcess';
-
-/** Runs `zkw` against a server with a raised `jute.maxbuffer`, and checks the result with kazoo. */
 
 const LIMIT = 4_194_304;
 /** It is text, because replacing a binary value with text would also need `--force`. */

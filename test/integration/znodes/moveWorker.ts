@@ -11,7 +11,8 @@ import { createNodeClient } from '../../../src/zk/engine/nodeClient';
 
 /** `moveWorker address source target undoFolder`: runs a move in a process that a test can kill. */
 async function main([address = '', from = '', to = '', folder = '']: readonly string[]) {
-  const [source, target] = [parsePath(from), parsePath(to)];
+  const source = parsePath(from);
+  const target = parsePath(to);
   if (source === undefined || target === undefined) throw new Error('no path');
   const client = createNodeClient({ connectString: address });
   await client.connect();

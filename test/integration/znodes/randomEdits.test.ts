@@ -268,7 +268,8 @@ test(
     const edits: Record<string, () => Promise<void>> = {
       create: async () => {
         const at = newPath();
-        const [parent, data] = [parentPath(at) ?? ROOT_OF_ALL, bytes(`o${tokens++}`)];
+        const parent = parentPath(at) ?? ROOT_OF_ALL;
+        const data = bytes(`o${tokens++}`);
         if (shadow.znodes.size > MAX_ZNODES || depthOf(at) > 6) return;
         const draft = {
           name: at.slice(parent.length + 1),
@@ -356,8 +357,25 @@ test(
       },
     };
     const weighted = [
-      ...['create', 'create', 'create', 'create', 'open', 'save', 'save', 'delete', 'rename'],
-      ...['rename', 'move', 'move', 'copy', 'copy', 'duplicate', 'setAcl', 'undo', 'undo', 'undo'],
+      'create',
+      'create',
+      'create',
+      'create',
+      'open',
+      'save',
+      'save',
+      'delete',
+      'rename',
+      'rename',
+      'move',
+      'move',
+      'copy',
+      'copy',
+      'duplicate',
+      'setAcl',
+      'undo',
+      'undo',
+      'undo',
     ];
 
     try {

@@ -1,3 +1,8 @@
+/**
+ * A znode that another client re-creates between our last read and our write may have the same
+ * version. The server then accepts the write, so we must detect and report it afterward.
+ */
+
 import { afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { Random } from '../../../src/base/random';
 import { OPEN_ACL } from '../../../src/domain/znodes/acl';
@@ -16,11 +21,6 @@ import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, path } from '../engineSupport';
 import { planOrThrow, run } from './editCopySupport';
 import { Editing } from './editSupport';
-
-/**
- * A znode that another client re-creates between our last read and our write may have the same
- * version. The server then accepts the write, so we must detect and report it afterward.
- */
 
 let server: ZkServer;
 let other: ZkClient;
@@ -192,7 +192,8 @@ test(
       written.set(data, stat);
       return stat;
     };
-    let [begun, open] = [0, USERS];
+    let begun = 0;
+    let open = USERS;
 
     const disturb = async (): Promise<void> => {
       while (open > 0) {

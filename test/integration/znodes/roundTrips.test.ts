@@ -1,3 +1,9 @@
+/*
+ * On a slow link, a write takes as long as its consecutive round trips: plan, review, journal,
+ * recheck and write. A question adds a second review, and a copy also reads its source. The counts
+ * are exact, because a lower one can mean that a check was lost.
+ */
+
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { baseName, parentPath, ROOT, type ZPath } from '../../../src/domain/znodes/path';
 import { deleteZnodes } from '../../../src/ui/shared/znodes/deleteZnodes';
@@ -13,12 +19,6 @@ import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, path } from '../engineSupport';
 import { ANN, connectWitnesses, OPEN, parseAcl, Scene, type Witnesses } from './changeScene';
 import { createWindow, zkwAs } from './changeWriters';
-
-/*
- * On a slow link, a write takes as long as its consecutive round trips: plan, review, journal,
- * recheck and write. A question adds a second review, and a copy also reads its source. The counts
- * are exact, because a lower one can mean that a check was lost.
- */
 
 /** No application owns these, but most have a name that makes some guard look around. */
 const PATHS = [

@@ -1,11 +1,11 @@
+/** Checks with kazoo when `zkw` acts, and that it can do what the editor's tree can. */
+
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { startKazoo, type Kazoo } from '../../tools/kazoo.mjs';
 import { emptyServer } from '../emptyServer';
 import { Terminal } from '../terminal';
 import { program, zkwInProcess, zkwInShell, zkwUndo } from '../zkwProcess';
-
-/** Checks with kazoo when `zkw` acts, and that it can do what the editor's tree can. */
 
 let address: string;
 let kazoo: Kazoo;

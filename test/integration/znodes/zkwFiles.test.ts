@@ -34,7 +34,10 @@ describe.each(['out.yaml', 'out/'])('an export to %s', (name) => {
     for (const child of ['a', 'b']) await client.delete(path(`${top}/blocks/${child}`), 0);
     await zkw(['export', address, top, '--output', at(name)]);
     expect(await readSaved(at(name))).toEqual([
-      ...[`/= ${OPEN}`, `/blocks= ${OPEN} 2`, `/plain= ${OPEN}`, `/plain/a= ${OPEN}`],
+      `/= ${OPEN}`,
+      `/blocks= ${OPEN} 2`,
+      `/plain= ${OPEN}`,
+      `/plain/a= ${OPEN}`,
     ]);
   });
 

@@ -1,3 +1,9 @@
+/*
+ * Piping `find` or `ls -R` into `zkw rm` with the same address deletes exactly those znodes, or is
+ * refused. Every chroot and suffix is `/team`, and the tree repeats below each `/team`, so applying
+ * one too often or too seldom hits a decoy. kazoo says what is left.
+ */
+
 import { Readable } from 'node:stream';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { type Kazoo, startKazoo } from '../../tools/kazoo.mjs';
@@ -5,12 +11,6 @@ import { effort } from '../../tools/long';
 import { saveConnections } from '../../tools/savedConnections';
 import { emptyServer } from '../emptyServer';
 import { zkwInProcess, zkwInShell } from '../zkwProcess';
-
-/*
- * Piping `find` or `ls -R` into `zkw rm` with the same address deletes exactly those znodes, or is
- * refused. Every chroot and suffix is `/team`, and the tree repeats below each `/team`, so applying
- * one too often or too seldom hits a decoy. kazoo says what is left.
- */
 
 const TREE = [0, 1, 2, 3, 4].flatMap((depth) =>
   ['/jobs', '/jobs/old', '/team'].map((path) => '/team'.repeat(depth) + path),

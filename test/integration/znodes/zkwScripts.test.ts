@@ -1,3 +1,5 @@
+/** Checks what scripts rely on: exit codes, JSON errors, and `rm` and `watch` without races. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -7,8 +9,6 @@ import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { emptyServer } from '../emptyServer';
 import { Terminal } from '../terminal';
 import { parseJsonLines, program, walked, zkwInProcess, zkwInShell, zkwUndo } from '../zkwProcess';
-
-/** Checks what scripts rely on: exit codes, JSON errors, and `rm` and `watch` without races. */
 
 let address: string;
 const folder = mkdtempSync(join(tmpdir(), 'zkw-scripts-'));

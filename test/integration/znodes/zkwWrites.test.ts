@@ -1,3 +1,5 @@
+/** Checks `set`, `create`, `rm`, `cp` and `acl` with kazoo. changeRules.test.ts has the safety rules. */
+
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,8 +11,6 @@ import { startKazoo, type Kazoo } from '../../tools/kazoo.mjs';
 import { saveConnections } from '../../tools/savedConnections';
 import { emptyServer } from '../emptyServer';
 import { parseJsonLines, zkwInProcess, zkwUndo } from '../zkwProcess';
-
-/** Checks `set`, `create`, `rm`, `cp` and `acl` with kazoo. changeRules.test.ts has the safety rules. */
 
 let address: string;
 let kazoo: Kazoo;

@@ -1,3 +1,5 @@
+/** Compares the output of `ls`, `get`, `stat` and `acl` with what kazoo reads. */
+
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,8 +11,6 @@ import { startKazoo, type Kazoo } from '../../tools/kazoo.mjs';
 import { saveConnections } from '../../tools/savedConnections';
 import { emptyServer } from '../emptyServer';
 import { parseJsonLines, zkwInProcess, zkwInShell } from '../zkwProcess';
-
-/** Compares the output of `ls`, `get`, `stat` and `acl` with what kazoo reads. */
 
 let address: string;
 let kazoo: Kazoo;
@@ -72,7 +72,8 @@ describe('zkw get and set', () => {
     ['1 MB', randomBytes(1_000_000)],
     ['an empty value', Buffer.alloc(0)],
   ])('keep %s exactly, through files and pipes', async (_, value) => {
-    const [input, output] = [join(folder, 'input'), join(folder, 'output')];
+    const input = join(folder, 'input');
+    const output = join(folder, 'output');
     writeFileSync(input, value);
     await kazoo.delete('/copy', { recursive: true });
     await kazoo.create('/copy/to', 'old', { makepath: true });

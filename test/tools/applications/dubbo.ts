@@ -99,10 +99,17 @@ export class DubboNode extends Service {
       ...options.properties,
     };
     const command = [
-      ...['java', '-Xmx200m', ...QUICK_JVM, '-cp', classPath],
+      'java',
+      '-Xmx200m',
+      ...QUICK_JVM,
+      '-cp',
+      classPath,
       ...['lang', 'math', 'util'].map((it) => `--add-opens=java.base/java.${it}=ALL-UNNAMED`),
       ...Object.entries(properties).map(([name, value]) => `-D${name}=${value}`),
-      ...['DubboNode', `zookeeper://${zooKeeper}?timeout=60000`, application, String(port)],
+      'DubboNode',
+      `zookeeper://${zooKeeper}?timeout=60000`,
+      application,
+      String(port),
       ...offers.map((it) => `offer:${it}`),
       ...uses.map((it) => `use:${it}`),
     ];

@@ -25,9 +25,12 @@ const SETTINGS = [
 export async function javaWithKafka(): Promise<string[]> {
   const jars = await resolveClassPath('kafka', new URL('kafka.pom.xml', import.meta.url));
   return [
-    ...[(await ensureZooKeeper()).javaPath, '-Xmx1g', '-Dfile.encoding=UTF-8'],
+    (await ensureZooKeeper()).javaPath,
+    '-Xmx1g',
+    '-Dfile.encoding=UTF-8',
     `-Dlog4j.configuration=${new URL('../zookeeper/log4j.properties', import.meta.url).href}`,
-    ...['-cp', jars.join(delimiter)],
+    '-cp',
+    jars.join(delimiter),
   ];
 }
 

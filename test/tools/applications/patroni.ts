@@ -35,7 +35,10 @@ export class PatroniMember extends Service {
       restapi: listen(api),
       bootstrap: {
         dcs: {
-          ...{ ttl: 20, loop_wait: 2, retry_timeout: 8, maximum_lag_on_failover: 1_048_576 },
+          ttl: 20,
+          loop_wait: 2,
+          retry_timeout: 8,
+          maximum_lag_on_failover: 1_048_576,
           // The primary keeps no WAL for a stopped replica.
           postgresql: { use_slots: false, parameters: { wal_keep_size: '16MB' } },
         },

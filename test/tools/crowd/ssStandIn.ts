@@ -10,7 +10,8 @@ import type { Crowd } from './crowd';
  */
 export async function startSsStandIn(crowd: Crowd) {
   const folder = await mkdtemp(join(tmpdir(), 'zkw-ss-'));
-  const [script, log] = [join(folder, 'ssh'), join(folder, 'log')];
+  const script = join(folder, 'ssh');
+  const log = join(folder, 'log');
   await writeFile(log, '');
   await writeFile(script, `echo "$*" >> '${log}'\n`);
   /** The lines logged so far: the host, then the command. */

@@ -14,7 +14,8 @@ import { connect, createServer } from 'node:net';
  */
 
 const GATEWAY = '10.88.0.1';
-const [A, PTR] = [1, 12];
+const A = 1;
+const PTR = 12;
 /** A deleted pod's address never answers, while the client believes that it is connected. */
 const DIAL_TIMEOUT_MS = 1000;
 

@@ -186,11 +186,9 @@ function summarize(area, patterns) {
   const all = files.flatMap(([, { mutants }]) => mutants);
   /** @param {string} wanted */
   const count = (wanted) => all.filter(({ status }) => status === wanted).length;
-  const [killed, timedOut, survived] = [
-    count('Killed'),
-    count('Timeout'),
-    all.filter(isMissed).length,
-  ];
+  const killed = count('Killed');
+  const timedOut = count('Timeout');
+  const survived = all.filter(isMissed).length;
   const mutants = killed + timedOut + survived;
   const percent = Math.floor((1000 * (killed + timedOut)) / mutants) / 10;
   const crashed = count('RuntimeError');

@@ -62,7 +62,8 @@ export function replayInHaproxy(
 ): Promise<Replay> {
   return withDirectory(async (directory) => {
     const file = join(directory, 'haproxy.cfg');
-    const [path, mock] = [join(directory, 'front'), join(directory, 'mock')];
+    const path = join(directory, 'front');
+    const mock = join(directory, 'mock');
     const lines = [
       // Threads drop log lines when they compete for stdout.
       'global\n  nbthread 1',

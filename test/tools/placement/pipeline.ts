@@ -50,7 +50,8 @@ function exchange(
   return new Promise((resolve, reject) => {
     const socket = connect(address);
     const values: string[] = [];
-    let [sent, rest] = [0, ''];
+    let sent = 0;
+    let rest = '';
     const end = (): void => {
       socket.destroy();
       resolve({ values, rest });

@@ -70,7 +70,8 @@ export function findPython(modules) {
  * @param {number} major
  */
 export async function findJava(major) {
-  const [chosen, folder] = [process.env[`JAVA_${major}_HOME`], '/usr/lib/jvm'];
+  const chosen = process.env[`JAVA_${major}_HOME`];
+  const folder = '/usr/lib/jvm';
   const homes = chosen ? [chosen] : (await readdir(folder)).map((name) => join(folder, name));
   for (const home of homes) {
     const release = await readFile(join(home, 'release'), 'utf8').catch(() => '');

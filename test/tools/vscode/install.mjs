@@ -21,18 +21,20 @@ const run = promisify(execFile);
  * because the workbench hard-codes them and logs errors if they are missing.
  */
 const EXCLUDED_EXTENSIONS = [
-  ...[
-    'copilot',
-    'debug-auto-launch',
-    'debug-server-ready',
-    'git',
-    'github',
-    'grunt',
-    'gulp',
-    'jake',
-  ],
-  ...['mermaid-markdown-features', 'ms-vscode.js-debug', 'ms-vscode.js-debug-companion'],
-  ...['php-language-features', 'terminal-suggest', 'tunnel-forwarding'],
+  'copilot',
+  'debug-auto-launch',
+  'debug-server-ready',
+  'git',
+  'github',
+  'grunt',
+  'gulp',
+  'jake',
+  'mermaid-markdown-features',
+  'ms-vscode.js-debug',
+  'ms-vscode.js-debug-companion',
+  'php-language-features',
+  'terminal-suggest',
+  'tunnel-forwarding',
 ];
 
 /** Stubs for native modules that have no prebuilt binaries. */

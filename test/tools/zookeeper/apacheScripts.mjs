@@ -43,9 +43,14 @@ async function unpack(folder) {
     `deb-src ${await archive()} ${DEBIAN_RELEASE} main\n`,
   );
   const settings = [
-    ...[`Dir::State=${work}`, 'Dir::State::status=/dev/null', `Dir::Cache=${work}`],
-    ...[`Dir::Etc::sourcelist=${work}/sources.list`, 'Dir::Etc::sourceparts=/dev/null'],
-    ...['Acquire::Languages=none', 'Acquire::Retries=3', 'APT::Update::Error-Mode=any'],
+    `Dir::State=${work}`,
+    'Dir::State::status=/dev/null',
+    `Dir::Cache=${work}`,
+    `Dir::Etc::sourcelist=${work}/sources.list`,
+    'Dir::Etc::sourceparts=/dev/null',
+    'Acquire::Languages=none',
+    'Acquire::Retries=3',
+    'APT::Update::Error-Mode=any',
     'APT::Sandbox::User=root',
   ].flatMap((setting) => ['-o', setting]);
   await run('apt-get', ['update', ...settings]);

@@ -18,8 +18,13 @@ const SYSTEM_FOLDER = '/usr/share/java';
  * AdminServer), a logging binding, or three Netty jars without which every TLS handshake is reset.
  */
 const SYSTEM_JARS = [
-  ...['zookeeper', 'servlet-api', 'slf4j-log4j12', 'log4j-1.2'],
-  ...['netty-codec', 'netty-resolver', 'netty-transport-native-unix-common'],
+  'zookeeper',
+  'servlet-api',
+  'slf4j-log4j12',
+  'log4j-1.2',
+  'netty-codec',
+  'netty-resolver',
+  'netty-transport-native-unix-common',
 ].map((name) => join(SYSTEM_FOLDER, `${name}.jar`));
 
 /**

@@ -33,7 +33,9 @@ export const QUIET_LOGBACK = `-Dlogback.configurationFile=${new URL('logback.xml
 
 /** With only the C1 compiler and the serial GC, a server starts in half a second and uses 70 MB. */
 export const QUICK_JVM = [
-  ...['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData'],
+  '-XX:TieredStopAtLevel=1',
+  '-XX:+UseSerialGC',
+  '-XX:-UsePerfData',
   '-Dzookeeper.jmx.log4j.disable=true',
   QUIET_LOGBACK,
 ];

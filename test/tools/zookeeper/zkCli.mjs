@@ -29,7 +29,8 @@ export async function startZkCli(args, release, jvmFlags = []) {
  */
 export async function runZkCli(connectString, commands, release) {
   const child = await startZkCli(['-server', connectString], release);
-  let [printed, errorOutput] = ['', ''];
+  let printed = '';
+  let errorOutput = '';
   child.stdout.on('data', (data) => (printed += data));
   child.stderr.on('data', (data) => (errorOutput += data));
   child.stdin.end([...commands, 'quit', ''].join('\n'));

@@ -22,7 +22,8 @@ declare function getComputedStyle(
 
 const PLAN = 'live.zkplan.json';
 /** The tab icon's colors in light and dark themes. */
-const [GREEN, YELLOW] = [/#388a34|#89d185/, /#915100|#cca700/];
+const GREEN = /#388a34|#89d185/;
+const YELLOW = /#915100|#cca700/;
 
 /**
  * Runs in a shared window that is connected to a three-server ensemble, whose third server allows

@@ -60,7 +60,8 @@ export const ringKeys = (scene: () => Scene) =>
     const coloredDots = () => evaluate<Record<string, string>>(COLORED_DOTS);
     const dotOf = (key: string) => page().locator(`.dot[data-key="${key}"]`);
     const headline = (hasText: string) => page().locator('h1', { hasText }).waitFor();
-    const [before, after] = [findOwners(SERVERS), findOwners(['server1', 'server3'])];
+    const before = findOwners(SERVERS);
+    const after = findOwners(['server1', 'server3']);
     const moved = KEYS.filter((key) => before[key] !== after[key]);
 
     afterAll(() => scene().workbench.closeEditors());

@@ -32,7 +32,8 @@ const PROBLEMS = `() => {
   const lines = ${LINES}.flatMap((line) => {
     let { left, right, top, bottom } = line.box;
     // A font's box is taller than its letters.
-    [top, bottom] = [top + line.box.height / 5, bottom - line.box.height / 5];
+    top += line.box.height / 5;
+    bottom -= line.box.height / 5;
     let isReachable = false;
     for (let outer = line.element; outer !== document.body; outer = outer.parentElement) {
       const { overflowX, overflowY, textOverflow } = getComputedStyle(outer);
@@ -42,8 +43,10 @@ const PROBLEMS = `() => {
       isReachable ||= textOverflow === 'ellipsis' && line.element.closest('[title]') !== null;
       const outside = Math.max(frame.left - left, right - frame.right, frame.top - top, bottom - frame.bottom);
       if (outside > 1 && !isReachable) problems.add(quote(line) + ' is clipped');
-      [left, right] = [Math.max(left, frame.left), Math.min(right, frame.right)];
-      [top, bottom] = [Math.max(top, frame.top), Math.min(bottom, frame.bottom)];
+      left = Math.max(left, frame.left);
+      right = Math.min(right, frame.right);
+      top = Math.max(top, frame.top);
+      bottom = Math.min(bottom, frame.bottom);
     }
     // A sticky header covers the rows that scroll under it.
     const header = line.element.closest('tbody')?.parentElement.querySelector('thead th');

@@ -21,8 +21,13 @@ function ownedBy(user: string) {
 
 async function createData(kazoo: Kazoo): Promise<void> {
   for (const path of [
-    ...['/del/config/a', '/del/config/b/c', '/del/leaf', '/del/other'],
-    ...['/ren/old/a', '/ren/old/b', '/ren/text'],
+    '/del/config/a',
+    '/del/config/b/c',
+    '/del/leaf',
+    '/del/other',
+    '/ren/old/a',
+    '/ren/old/b',
+    '/ren/text',
   ]) {
     await kazoo.create(path, `data of ${path}`, { makepath: true });
   }
@@ -144,7 +149,8 @@ export const editing = (scene: () => Scene) =>
       const { kazoo } = scene();
       for (const name of ['box', 'item']) await kazoo.create(`/ren/${name}`, name);
       await sideBar.expand('Twin', 'ren');
-      const [item, box] = [await row('ren', 'item'), await row('ren', 'box')];
+      const item = await row('ren', 'item');
+      const box = await row('ren', 'box');
       await sideBar.settled();
       await item.dragTo(box, { steps: 5 });
       expect(await quickInput.question()).toContain('Move /ren/item to /ren/box/item?');

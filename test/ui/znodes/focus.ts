@@ -64,7 +64,8 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
       link().freeze();
     };
     const readValue = async (): Promise<string | false> => {
-      const [{ kazoo }, path] = [scene(), `${folder()}/cfg`];
+      const { kazoo } = scene();
+      const path = `${folder()}/cfg`;
       return !!(await kazoo.exists(path)) && (await kazoo.get(path)).data.toString();
     };
     /** Opening the notification center would take the focus, so this listens like a screen reader. */

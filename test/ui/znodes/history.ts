@@ -167,7 +167,8 @@ export const history = (scene: () => Scene) =>
     });
 
     longIt('names a changed field, indents its diffs, and restores the deleted znode', async () => {
-      const [before, after] = ['{"guest":5,"customer":100}', '{"guest":5,"customer":250}'];
+      const before = '{"guest":5,"customer":100}';
+      const after = '{"guest":5,"customer":250}';
       await kazoo.create('/a-rates');
       await tree.expand('Local');
       await workbench.contextMenu(await tree.rowByPath('Local', 'a-rates'), 'Show History');

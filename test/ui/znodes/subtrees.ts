@@ -104,7 +104,10 @@ export const subtrees = (scene: () => Scene) =>
       await expect
         .poll(() => rows('Results'))
         .toEqual([
-          ...['/app/cache 1', '1: hosts=zk1 → zk1.new,zk2', '/app/db 1', '1: host=zk1 → zk1.new'],
+          '/app/cache 1',
+          '1: hosts=zk1 → zk1.new,zk2',
+          '/app/db 1',
+          '1: host=zk1 → zk1.new',
           '/app/zk1 names are not replaced',
         ]);
       expect(await layoutProblems(workbench)).toEqual([]);
@@ -287,8 +290,12 @@ export const subtrees = (scene: () => Scene) =>
       await expect
         .poll(async () => (await changes.rows()).map(({ label }) => label))
         .toEqual([
-          ...['Create in Local /app', '/app/cache', 'Overwrite in Local /app', '/app/db'],
-          ...['Delete from Local /app', '/app/more'],
+          'Create in Local /app',
+          '/app/cache',
+          'Overwrite in Local /app',
+          '/app/db',
+          'Delete from Local /app',
+          '/app/more',
         ]);
       expect(await workbench.pane('Results').root.isVisible()).toBe(false);
       // Writing one row must not check the rows again that the user left out.

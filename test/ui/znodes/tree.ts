@@ -23,8 +23,14 @@ async function createData(kazoo: Kazoo): Promise<void> {
     '/quiet/one',
     '/quiet/two',
     ...['a', 'b', 'c', 'd'].map((name) => `/several/${name}`),
-    ...['/kept/a/b', '/folds/first', '/paused/known', '/services/web/server-1'],
-    ...['/wide', '/closed', `/names/${DUBBO}`, '/names/turned\u202e around'],
+    '/kept/a/b',
+    '/folds/first',
+    '/paused/known',
+    '/services/web/server-1',
+    '/wide',
+    '/closed',
+    `/names/${DUBBO}`,
+    '/names/turned\u202e around',
   ];
   for (const path of paths) await kazoo.create(path, '', { makepath: true });
   await kazoo.create(`/names/${HOSTILE}`, '', { ephemeral: true });

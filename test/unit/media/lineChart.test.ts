@@ -23,7 +23,8 @@ const listPoints = (path: string): number[][] =>
 
 describe('live charts', () => {
   function simulate(steps: number) {
-    const [ensemble, rows] = [new SimulatedEnsemble(3), new Rows()];
+    const ensemble = new SimulatedEnsemble(3);
+    const rows = new Rows();
     for (let i = 0; i < steps; i++) rows.add(ensemble.step());
     return { ensemble, rows };
   }

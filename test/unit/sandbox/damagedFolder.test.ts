@@ -20,7 +20,8 @@ const REFUSAL =
 it.each(DATA_FOLDERS)(
   'never shows a wrong tree without a warning when %s is corrupted',
   async (name) => {
-    const [damaged, whole] = [unpackDataFolder(name), unpackDataFolder(name)];
+    const damaged = unpackDataFolder(name);
+    const whole = unpackDataFolder(name);
     onTestFinished(() => {
       for (const folder of [damaged, whole]) rmSync(folder, { recursive: true });
     });
@@ -68,7 +69,8 @@ function damage(whole: Buffer, random: Random): { bytes: Buffer; text: string } 
   }
   const bytes = Buffer.from(whole);
   const flips = Array.from({ length: 1 + random.below(3) }, () => {
-    const [at, bit] = [random.below(written), random.below(8)];
+    const at = random.below(written);
+    const bit = random.below(8);
     bytes[at] = (bytes[at] ?? 0) ^ (1 << bit);
     return `${at}.${bit}`;
   });

@@ -17,7 +17,8 @@ export function parseHost(text: string): ReplicaHost | undefined {
       ? escaped.replace(/\\(.)/g, '$1')
       : undefined;
   };
-  const [host, port] = [line('host'), line('tcp_port')];
+  const host = line('host');
+  const port = line('tcp_port');
   return {
     server: host && port && `${host}:${port}`,
     database: line('database'),

@@ -315,7 +315,8 @@ async function isLeftover(tree: PlannedTree, table: string, replica: string): Pr
     if (tree.plans(peer, 'delete')) continue;
     isUnneeded ||= await tree.has(`${peer}/is_active`);
     const parts = (await tree.children(`${peer}/parts`)) ?? [];
-    const [names, covers] = [new Set(parts), coverageOf(parts)];
+    const names = new Set(parts);
+    const covers = coverageOf(parts);
     missing = missing?.filter((part) => !names.has(part) && !covers(part));
   }
   return isUnneeded && missing?.length === 0;

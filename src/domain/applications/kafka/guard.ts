@@ -168,8 +168,10 @@ async function assessTopic(
     // Removing the znode by hand is the usual way to finish a deletion that is stuck.
     return (await tree.has(`${root}/admin/delete_topics/${topic}`)) ? MAY_DISRUPT : TOPIC_REMOVED;
   }
-  const [before, after] = [await tree.before(path), await tree.after(path)];
-  const [replicas, kept] = [listReplicas(before), new Set(listReplicas(after))];
+  const before = await tree.before(path);
+  const after = await tree.after(path);
+  const replicas = listReplicas(before);
+  const kept = new Set(listReplicas(after));
   if (replicas.length === 0 || !replicas.every((id) => kept.has(id))) return MAY_LOSE_DATA;
   // Other fields hold the topic's ID and the replicas that a reassignment will remove.
   const differences = listDifferences(parseJsonObject(before), parseJsonObject(after));
@@ -216,7 +218,8 @@ async function assessConfig(tree: PlannedTree, path: string): Promise<Risk> {
   } of listDifferences(before, after ?? null)) {
     if (key === undefined) return MAY_LOSE_DATA;
     if (!RETENTION_SETTING.test(key)) continue;
-    const [oldLimit, newLimit] = [parseLimit(field(before, key)), parseLimit(value)];
+    const oldLimit = parseLimit(field(before, key));
+    const newLimit = parseLimit(value);
     const isLonger = newLimit === -1 || (oldLimit >= 0 && newLimit >= oldLimit);
     if (!key.includes('retention'))
       return key.includes('cleanup') ? RETENTION_CHANGED : MAY_LOSE_DATA;

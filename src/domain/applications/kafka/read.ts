@@ -114,7 +114,8 @@ export async function readPartition(
     const isNew = tree.age(assignment.changedAt) < CREATION_MS;
     return isNew ? undefined : { ...partition, path: assignment.path, leader: -1, isr: [] };
   }
-  const [leader, isr] = [field(state.value, 'leader'), field(state.value, 'isr')];
+  const leader = field(state.value, 'leader');
+  const isr = field(state.value, 'isr');
   if (!isId(leader) || !isIdList(isr)) throw malformed(path);
   return { ...partition, path, leader, isr };
 }

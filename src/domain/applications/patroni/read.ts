@@ -83,7 +83,8 @@ export async function readMember(
   const path = below(cluster.path, 'members', name);
   const json = await tree.json(path);
   if (!json) return undefined;
-  const [state, role] = [textField(json.value, 'state'), textField(json.value, 'role')];
+  const state = textField(json.value, 'state');
+  const role = textField(json.value, 'role');
   if (state === undefined || role === undefined) throw malformed(path);
   const lsn = readNumber(json.value, 'xlog_location', path);
   const isReplica = name !== cluster.leader && role !== 'master' && role !== 'primary';

@@ -266,8 +266,10 @@ async function assessState(
 ): Promise<WriteVerdict> {
   const name = subpath.split('/')[1];
   const owner = name === undefined ? path : `${root}/collections/${name}`;
-  const [oldText, newText] = [await tree.before(path), await tree.after(path)];
-  const [before, after] = [parseJsonObject(oldText), parseJsonObject(newText)];
+  const oldText = await tree.before(path);
+  const newText = await tree.after(path);
+  const before = parseJsonObject(oldText);
+  const after = parseJsonObject(newText);
   // Clusters that have migrated keep an empty `clusterstate.json`.
   const isEmpty = (text: string | undefined) => /^(?:\{\s*\})?$/.test(text?.trim() ?? 'unknown');
   const staysEmpty =

@@ -1,3 +1,5 @@
+// Each shard appears in only the most severe of the first three rules that applies to it.
+
 import * as l10n from '../../../base/l10n';
 import { sentences } from '../../common/joinText';
 import { formatCount } from '../../common/numbers';
@@ -11,8 +13,6 @@ import { reportStopped } from '../common/sharedRules';
 import { formatDuration, listItems, listNames, MAX_LISTED, nameFirst } from '../common/text';
 import { callApi } from './clusterRules';
 import { type SolrCluster, type ElectedShard, isDown, type SolrReplica, type Shard } from './read';
-
-// Each shard appears in only the most severe of the first three rules that applies to it.
 
 const shardsOf = (cluster: SolrCluster): ElectedShard[] =>
   cluster.collections.flatMap(({ shards }) => shards);

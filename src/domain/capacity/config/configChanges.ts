@@ -1,3 +1,7 @@
+// A plan becomes files in three steps. `write.ts` generates each target's files, `merge/` merges them
+// into the existing ones, and the editor or `zkw` shows and writes the changes that this module
+// returns. Nothing here touches the disk.
+
 import * as l10n from '../../../base/l10n';
 import { isProblems, type Result } from '../../common/problem';
 import type { PlanFacts } from '../report/plan';
@@ -8,10 +12,6 @@ import { withoutReasons } from './common/text';
 import type { WriteNote } from './common/writeResult';
 import { computeFileChanges, type FileChange } from './merge/merge';
 import { configFiles, type GeneratedFiles, SERVER_LIST_TARGETS, type WriteOptions } from './write';
-
-// A plan becomes files in three steps. `write.ts` generates each target's files, `merge/` merges them
-// into the existing ones, and the editor or `zkw` shows and writes the changes that this module
-// returns. Nothing here touches the disk.
 
 /** Files with something that carries over, and the targets that depend on each. */
 const SOURCES: readonly (readonly [path: string, targets: readonly ConfigTarget[]])[] = [

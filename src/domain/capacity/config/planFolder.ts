@@ -1,12 +1,12 @@
+// A plan may come from a stranger, so its `configFolder` must not direct files to where they would
+// be run or trusted. Paths use `/`, and are relative to a root that nothing may leave: the workspace
+// folder in the editor, and the plan's own folder in `zkw`. Symlinks are checked by `escapesFolder`.
+
 import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import type { PlanInput } from '../inputs/inputFields';
 import type { ExistingFiles } from './common/file';
 import { oneLine } from './common/text';
-
-// A plan may come from a stranger, so its `configFolder` must not direct files to where they would
-// be run or trusted. Paths use `/`, and are relative to a root that nothing may leave: the workspace
-// folder in the editor, and the plan's own folder in `zkw`. Symlinks are checked by `escapesFolder`.
 
 /** No hidden folder such as `.git`, nor Windows' other spellings of one: `GIT~1`, `C:`. */
 const PLAIN_NAME = /^[^.\s~:\p{Cc}][^~:\p{Cc}]*$/u;
@@ -45,7 +45,8 @@ export function findPlanFolder(planPath: string, { configFolder }: PlanInput): s
 
 /** The inverse of `findPlanFolder`. Returns undefined for a folder that a plan can't name. */
 export function toConfigFolder(planPath: string, folder: string): string | undefined {
-  const [from, to] = [parentOf(planPath), folder.split('/').filter(Boolean)];
+  const from = parentOf(planPath);
+  const to = folder.split('/').filter(Boolean);
   while (from.length > 0 && from[0] === to[0]) for (const parts of [from, to]) parts.shift();
   const relative = [...from.map(() => '..'), ...to].join('/') || '.';
   return resolveFolder(planPath, relative) === folder ? relative : undefined;

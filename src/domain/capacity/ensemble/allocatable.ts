@@ -1,9 +1,9 @@
-import { sumOf } from '../../common/arithmetic';
-import { GIB, MIB } from '../../common/numbers';
-
 // What a pod can get of a managed Kubernetes node. The reservations are GKE's, from
 // https://cloud.google.com/kubernetes-engine/docs/concepts/plan-node-sizes. EKS and AKS reserve by
 // the number of pods, which usually comes to less.
+
+import { sumOf } from '../../common/arithmetic';
+import { GIB, MIB } from '../../common/numbers';
 
 /** The share that is reserved of the memory between two sizes, in GiB. */
 const RESERVED = [
@@ -18,7 +18,8 @@ const EVICTION_THRESHOLD = 100 * MIB;
 /** Assumed: what the kernel keeps of the advertised memory. */
 const KERNEL_SHARE = 0.04;
 /** Assumed: the requests of the logging, metrics and network pods that run on every node. */
-const [DAEMON_BYTES, DAEMON_CORES] = [400 * MIB, 0.4];
+const DAEMON_BYTES = 400 * MIB;
+const DAEMON_CORES = 0.4;
 
 /** Returns the most bytes that a pod can request on a node with this much memory. May be 0. */
 export function allocatableMemory(nodeBytes: number): number {

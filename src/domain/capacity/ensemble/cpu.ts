@@ -1,5 +1,6 @@
 // Every cost is the process CPU time of three warmed-up ZooKeeper 3.8 servers, in seconds (see
 // test/bench/model). TLS has no term: its Netty transport saved more than encryption cost.
+
 import { servingServers, type Topology } from '../inputs/costs';
 
 /** Requests and bytes per second. Reads and writes are those of the whole ensemble. */

@@ -1,30 +1,37 @@
+// Sizes are for a 64-bit JVM with compressed references and the flags in `javaEnv.ts`.
+// `heapTerms.long.test.ts` measures the terms, and `plansSurvive.long.test.ts` TLS and the totals.
+
 import { sumOf } from '../../common/arithmetic';
 import { GIB, MIB } from '../../common/numbers';
 import { DEFAULT_MAX_BUFFER } from '../../znodes/maxBuffer';
 import { NO_LOAD, znodeCount, type ZnodeGroup, type ZooKeeperLoad } from '../load/zooKeeperLoad';
 
-// Sizes are for a 64-bit JVM with compressed references and the flags in `javaEnv.ts`.
-// `heapTerms.long.test.ts` measures the terms, and `plansSurvive.long.test.ts` TLS and the totals.
-
 /** Just below 32 GiB, the JVM disables compressed references and every object gets larger. */
 export const MAX_HEAP = 31 * GIB;
 /** The usual ratio of the heap to its live data, which keeps collections rare. */
 export const HEAP_FACTOR = 1.75;
-/** The collector's least headroom above the peak: a ratio, and room for new objects. */
-const [PEAK_FACTOR, YOUNG_BYTES] = [1.25, 12 * MIB];
+/** The smallest ratio of heap size to peak usage that the garbage collector needs. */
+const PEAK_FACTOR = 1.25;
+/** Additional room for new objects. */
+const YOUNG_BYTES = 12 * MIB;
 /** ZooKeeper's default `commitLogCount`: the recent transactions that every server keeps in memory. */
 export const COMMIT_LOG_COUNT = 500;
 /** ZooKeeper's default `maxResponseCacheSize` and `maxGetChildrenResponseCacheSize`. */
 const RESPONSE_CACHE_ENTRIES = 400;
 const EMPTY_SERVER_BYTES = 8 * MIB;
-/** A connection and its session, with NIO and with Netty and TLS. */
-const [CONNECTION_BYTES, TLS_CONNECTION_BYTES] = [3_200, 15_000];
+/** A connection and its session, with NIO. */
+const CONNECTION_BYTES = 3_200;
+/** A connection and its session, with Netty and TLS. */
+const TLS_CONNECTION_BYTES = 15_000;
 /** Netty keeps a pool of 1 MiB buffers on the heap, and another off it. Assumed: four cores. */
-const [NETTY_POOLS, NETTY_POOL_BYTES] = [8, MIB];
+const NETTY_POOLS = 8;
+const NETTY_POOL_BYTES = MIB;
 /** An ACL and its map entries. Assumed: three entries with digest IDs. */
 const ACL_BYTES = 800;
-/** An operation in a `multi`: its header in the request, and its objects on the heap. */
-const [OPERATION_HEADER_BYTES, OPERATION_BYTES] = [21, 240];
+/** The header of one operation in a `multi` request. */
+const OPERATION_HEADER_BYTES = 21;
+/** The heap objects of one operation in a `multi` request. */
+const OPERATION_BYTES = 240;
 /** Assumed: the path and data of each operation in a transaction that the plan doesn't state. */
 const UNSTATED_OPERATION = { pathBytes: 60, dataBytes: 200 };
 
@@ -80,7 +87,8 @@ export function multiHeap(bytes: number, write: Write, array = arrayHeap): numbe
 
 /** A server keeps the serialized replies for the last 400 znodes and child lists that were read. */
 function cachedReplies(load: ZooKeeperLoad, array: ArraySize): number {
-  let [room, data] = [RESPONSE_CACHE_ENTRIES, 0];
+  let room = RESPONSE_CACHE_ENTRIES;
+  let data = 0;
   for (const { count, dataBytes } of load.znodes.toSorted((a, b) => b.dataBytes - a.dataBytes)) {
     data += Math.min(room, count) * array(dataBytes);
     room = Math.max(0, room - count);
@@ -148,7 +156,8 @@ export function liveHeap(
 }
 
 /** Servers don't report the length of paths and names. */
-const [TYPICAL_PATH_BYTES, TYPICAL_NAME_BYTES] = [60, 16];
+const TYPICAL_PATH_BYTES = 60;
+const TYPICAL_NAME_BYTES = 16;
 /** A few large znodes don't show that the commit log is full of them. */
 const MAX_ASSUMED_WRITE_BYTES = 10_000;
 
@@ -243,8 +252,10 @@ interface Clients {
 /** G1's tables, as a share of the heap. */
 const COLLECTOR_SHARE = 0.05;
 
-/** Classes, compiled code and threads, and what Netty and TLS add to them. */
-const [JVM_BYTES, TLS_BYTES] = [136 * MIB, 56 * MIB];
+/** Classes, compiled code and threads. */
+const JVM_BYTES = 136 * MIB;
+/** What Netty and TLS add to `JVM_BYTES`. */
+const TLS_BYTES = 56 * MIB;
 const TLS_RECORD_BYTES = 16_384;
 
 /**

@@ -1,11 +1,11 @@
+// The table of limits. The plan, Health's rules, the charts' bands and the alerts all read it.
+
 import * as l10n from '../../../base/l10n';
 import { sumOf } from '../../common/arithmetic';
 import { MIB, significant, type Unit } from '../../common/numbers';
 import type { EnsembleInput } from '../inputs/inputFields';
 import { targetUtilization } from '../inputs/targets';
 import { znodeCount, type ZooKeeperLoad } from '../load/zooKeeperLoad';
-
-// The table of limits. The plan, Health's rules, the charts' bands and the alerts all read it.
 
 /** Load may exceed the plan by 50%, and contents by 20%. */
 const TOLERANCE = { load: 1.5, contents: 1.2 } as const;

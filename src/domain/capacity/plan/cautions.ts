@@ -48,7 +48,9 @@ export function listCautions(input: PlanInput, planned: Evaluation): Caution[] {
       voters % 2 === 0 &&
       l10n.t(
         '{0} voters survive no more failures than {1}. Use {1} or {2}.',
-        ...[voters, voters - 1, voters + 1],
+        voters,
+        voters - 1,
+        voters + 1,
       ),
     tolerated > 0 &&
       layout.length === 2 &&

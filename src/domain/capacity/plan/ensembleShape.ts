@@ -101,7 +101,8 @@ export function shapeEnsemble(
     disk: input.diskBytesPerSecond || Math.max(TYPICAL_DISK_BANDWIDTH, ENOUGH * needed.disk),
   };
   const secondsFor = usageOf((resource) => {
-    const [all, used] = [available[resource], peak[resource]];
+    const all = available[resource];
+    const used = peak[resource];
     const room = Math.max(restartUtilization(input) * all - used, (all - used) / 2);
     return room > 0 ? restart[resource] / room : Infinity;
   });
@@ -126,7 +127,8 @@ export function shapeEnsemble(
     const write = computeWriteLatency(path);
     return isProblems(write) ? write : { reads, writes, usage, capacity, utilization, write };
   };
-  const [day, burst] = [pointAt(Infinity), pointAt(burstSeconds)];
+  const day = pointAt(Infinity);
+  const burst = pointAt(burstSeconds);
   if (isProblems(day)) return day;
   if (isProblems(burst)) return burst;
   const restarting = { burst, burstSeconds, burstLimit, restartUsage };

@@ -62,12 +62,16 @@ export function growToHorizon(
   const horizon = horizonOf(input);
   if (!horizon) return undefined;
   let found: GrownEnsemble | undefined;
-  let [low, high] = [1, Math.min(MAX_HEADROOM, horizon.factor)];
+  let low = 1;
+  let high = Math.min(MAX_HEADROOM, horizon.factor);
   for (let step = 0; step <= BISECTIONS && low < high; step++) {
     const factor = step === 0 ? high : Math.sqrt(low * high);
     const grown = evaluateAt(factor);
     if (isProblems(grown) || !holdsData(grown.sizing)) high = factor;
-    else [low, found] = [factor, { ...grown, factor }];
+    else {
+      low = factor;
+      found = { ...grown, factor };
+    }
   }
   return found;
 }

@@ -175,7 +175,8 @@ function listUses({ ensemble }: PlanInput, planned: Evaluation, grown: Evaluatio
   const limits = describeResources(ensemble, grown);
   const rates = RESOURCES.map((resource): Use => {
     const { name, label, capacity, basis } = limits[resource];
-    const [peak, restart] = [shape.usage[resource], shape.restartUsage[resource]];
+    const peak = shape.usage[resource];
+    const restart = shape.restartUsage[resource];
     return {
       name,
       label: labelEnsemble(planned, label),

@@ -239,7 +239,8 @@ function sizeCores(
 function sizeDisk(input: EnsembleInput, model: Estimates['disk']): Size {
   const recommended = roundUpTo(DISK_SIZES, model.recommended);
   const isRaised = recommended > Math.min(...DISK_SIZES);
-  const [used, unpurged] = [bytes(model.used, 2), bytes(model.unpurged, 2)];
+  const used = bytes(model.used, 2);
+  const unpurged = bytes(model.unpurged, 2);
   const explain = (): string => {
     if (!isRaised && input.diskBytes === 0) return l10n.t('Our minimum, for snapshots and logs');
     if (input.diskBytes === 0) {

@@ -118,7 +118,8 @@ export function findNearestPlan(input: PlanInput): NearestPlan {
   steps = takeBack(steps, changed(steps), REPAIRS.length);
   const changes = changed(steps).flatMap((name) => {
     const prevents = firstFailure({ ...steps, [name]: 0 });
-    const [from, to] = [valueOf(name), valueOf(name, steps[name])];
+    const from = valueOf(name);
+    const to = valueOf(name, steps[name]);
     return prevents ? [{ input: name, from, to, prevents }] : [];
   });
   return {

@@ -67,7 +67,8 @@ export function responseDistribution(
   ]);
   return (t) => {
     const at = points.findIndex(([time]) => time > t);
-    const [next, before] = [points[at], points[at - 1]];
+    const next = points[at];
+    const before = points[at - 1];
     if (at === 0) return 0;
     if (next === undefined || before === undefined) return 1;
     const part = (t - before[0]) / (next[0] - before[0]);

@@ -24,7 +24,8 @@ function formatValue(value: number, unit: Unit, digits?: number): string {
 /** Formats a goal's actual value and its limit. */
 export function formatGoalValues({ value, unit, limit, relation }: Goal): string {
   const digits = Math.abs(value - limit) <= NEAR * Math.abs(limit) ? ALL_DIGITS : undefined;
-  const [is, wanted] = [formatValue(value, unit, digits), formatValue(limit, unit, digits)];
+  const is = formatValue(value, unit, digits);
+  const wanted = formatValue(limit, unit, digits);
   return relation === 'atMost'
     ? l10n.t('{0}; the limit is {1}', is, wanted)
     : l10n.t('{0}; the minimum is {1}', is, wanted);

@@ -30,7 +30,8 @@ const listRules = () =>
   ] as const satisfies readonly (readonly [keyof UseLoad, Unit, string])[];
 
 /** The range of session timeouts that a server grants with the default `tickTime`. */
-const [SHORTEST_MS, LONGEST_MS] = [4000, 40_000];
+const SHORTEST_MS = 4000;
+const LONGEST_MS = 40_000;
 
 /** Adds the ZooKeeper load to the report, per system and in total. */
 export function reportLoad(

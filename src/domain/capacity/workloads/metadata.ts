@@ -25,7 +25,8 @@ export function metadataDemand(
   const clients = Math.max(1, Math.round(input.busyClients * loadFactor));
   const { writeShare } = input;
   const work = 1 + writeShare * (input.replicas - 1);
-  const [files, directories] = [input.files * loadFactor, input.directories * loadFactor];
+  const files = input.files * loadFactor;
+  const directories = input.directories * loadFactor;
   const memory = (files + directories) * input.entryBytes * input.replicas;
   const offeredRate = (service: number): number => clients / (input.thinkMs / 1000 + service);
   return {

@@ -215,7 +215,8 @@ function describeExpectedNumber(field: NumberField): string {
     const text = formatQuantity(value, measure);
     return value === 0 || text === String(value) ? String(value) : `${value} (${text})`;
   };
-  const [min, max] = [shown(field.minimum), shown(field.maximum)];
+  const min = shown(field.minimum);
+  const max = shown(field.maximum);
   if (field.maximum >= HUGE) {
     return field.whole
       ? l10n.t('a whole number of at least {0}', min)

@@ -62,7 +62,8 @@ const nameIn = ({ sample }: Reading, address: string): string =>
 
 /** Detects a lost or regained quorum. Skips standalone servers, which have no quorum. */
 function describeQuorum(before: Reading, after: Reading): string[] {
-  const [was, is] = [modelEnsemble(before.sample), modelEnsemble(after.sample)];
+  const was = modelEnsemble(before.sample);
+  const is = modelEnsemble(after.sample);
   if (was.hasQuorum === is.hasQuorum || Math.min(was.voters, is.voters) < 2) return [];
   return [
     is.hasQuorum ? l10n.t('quorum restored') : l10n.t('quorum lost: writes are not possible'),
@@ -70,7 +71,8 @@ function describeQuorum(before: Reading, after: Reading): string[] {
 }
 
 function describeLeader(before: Reading, after: Reading): string[] {
-  const [was, is] = [findLeader(before.sample), findLeader(after.sample)];
+  const was = findLeader(before.sample);
+  const is = findLeader(after.sample);
   // Servers kept following a leader that only stopped responding to us.
   const wasHidden = was === undefined && modelEnsemble(before.sample).hasQuorum;
   const isSame = is === was || (wasHidden && after.window?.epochChanged === false);

@@ -103,7 +103,8 @@ export function packRows(rows: readonly ChartRow[]): PackedRows {
 }
 
 export function unpackRows({ times, values, width, partial, first }: PackedRows): ChartRow[] {
-  const [isPartial, isFirst] = [new Set(partial), new Set(first)];
+  const isPartial = new Set(partial);
+  const isFirst = new Set(first);
   return Array.from(times, (at, i) => ({
     at,
     values: values.slice(i * width, (i + 1) * width),

@@ -51,7 +51,8 @@ function followTrend(peaks: readonly DailyPeak[], limit: number): Growth | NoGro
   const trend = smoothed && dropWeakTurn(peaks, smoothed);
   if (!trend) return 'unclear';
   const { terms, degrees } = trend;
-  const [first = 0, today = 0] = [peaks[0]?.day, peaks.at(-1)?.day];
+  const first = peaks[0]?.day ?? 0;
+  const today = peaks.at(-1)?.day ?? 0;
   // A weekly job may grow while the other days don't.
   const slope = [1, 2, 3, 4, 5, 6, 7]
     .map((day) => trend.slope(today + day))

@@ -24,7 +24,8 @@ export function findFalls(peaks: readonly DailyPeak[]): Falls | undefined {
   const clear = Math.max(measureClearChange(peaks), 0.005 * median(values));
   // A fall can span two days.
   const all = peaks.flatMap((peak, i) => {
-    const [before = peak.value, next = Infinity] = [values[i - 1], values[i + 1]];
+    const before = values[i - 1] ?? peak.value;
+    const next = values[i + 1] ?? Infinity;
     const depth = peak.value - Math.min(next, values[i + 2] ?? Infinity);
     const isSpike = peak.value - median(values.slice(Math.max(i - 5, 0), i)) > 0.7 * depth;
     const isPeak = peak.value - next > depth / 4 && before - peak.value <= depth / 4;
@@ -47,7 +48,9 @@ export function findFalls(peaks: readonly DailyPeak[]): Falls | undefined {
   if (falls.length < 2) return undefined;
   const cyclePeaks = falls.map(({ peak }) => peak);
   const gaps = listChanges(cyclePeaks.map(({ day }) => day));
-  const [interval, usual, lastDay] = [mean(gaps), median(gaps), cyclePeaks.at(-1)?.day ?? 0];
+  const interval = mean(gaps);
+  const usual = median(gaps);
+  const lastDay = cyclePeaks.at(-1)?.day ?? 0;
   const onTime = gaps.filter((gap) => Math.abs(gap - usual) <= 1 + 0.1 * usual);
   // A gap in the history may hide some falls.
   const isRegular = gaps.length > 1 && onTime.length >= 0.75 * gaps.length;

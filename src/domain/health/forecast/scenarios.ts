@@ -54,7 +54,8 @@ export function extendClimb(peaks: readonly DailyPeak[], trend: Trend) {
   const isTrendBetter = median(errors) > 3 * median(testTrend(peaks, trend).map((t) => t.error));
   if (errors.length === 0 || trend.slope(1).value > (isTrendBetter ? 1 : 2) * perDay)
     return undefined;
-  const [start, spread] = [extend(run, 0), Math.hypot(mean(errors), 0.05 * perDay)];
+  const start = extend(run, 0);
+  const spread = Math.hypot(mean(errors), 0.05 * perDay);
   const predict = (day: number) => ({
     value: start + perDay * day,
     deviation: spread * Math.max(day, 1),

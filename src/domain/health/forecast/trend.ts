@@ -83,7 +83,8 @@ function selectTerms(peaks: readonly DailyPeak[], table: Map<Term, number[]>, co
   const degrees = peaks.length - 2;
   const prepare = ([term, raw]: [Term, number[]], index: number) => {
     const column = apply(raw);
-    const [size, projection] = [dot(column, column), dot(column, values)];
+    const size = dot(column, column);
+    const projection = dot(column, values);
     const handicap = Math.exp(term.penalty / degrees);
     return { term, index, column, size, projection, handicap, products: [] as number[] };
   };
@@ -119,7 +120,10 @@ function selectTerms(peaks: readonly DailyPeak[], table: Map<Term, number[]>, co
       for (let i = 0; i < chosen.length; i++) products[i] = chosen[i]?.products[next.index] ?? 0;
       const error = fit.squaredError - fit.gain(products, next.size, next.projection);
       const score = (error + floor) * next.handicap;
-      if (score < lowest) [best, lowest] = [next, score];
+      if (score < lowest) {
+        best = next;
+        lowest = score;
+      }
     }
     return best ? assess([...chosen, best]) : model;
   };

@@ -122,7 +122,8 @@ function completeUsage(live: Usage, history: UsageHistory | undefined, now: numb
 /** Fills in what the history lacks, assuming that it has grown in step with a related quantity. */
 function fillGaps(point: Usage, current: Usage, isExported: boolean): Usage {
   const scale = (value: number | undefined, by: 'znodes' | 'connections'): number | undefined => {
-    const [then, today] = [point[by], current[by]];
+    const then = point[by];
+    const today = current[by];
     return value === undefined || then === undefined || !today ? undefined : (value * then) / today;
   };
   const hostConnections = scale(current.hostConnections, 'connections');

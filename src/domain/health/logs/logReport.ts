@@ -283,7 +283,12 @@ function describeMessage(
   const unexplained = kind === 'symptom' ? down.filter(({ log }) => log.markers.server) : [];
   const servers = endings.flatMap(({ server }) => server?.address ?? []);
   return {
-    ...{ system: SYSTEM, rule, title, cause, paths: [], ...(servers.length > 0 && { servers }) },
+    system: SYSTEM,
+    rule,
+    title,
+    cause,
+    paths: [],
+    ...(servers.length > 0 && { servers }),
     severity: kind === 'error' || (kind === 'fatal' && down.length > 0) ? 'error' : 'warning',
     evidence: describeCount(sightings),
     remedy: remedyOf(message),
@@ -319,7 +324,11 @@ function describeCrashLoop(
   if (fatal && reasons.some((one) => one.message === fatal)) return [];
   return [
     {
-      ...{ system: SYSTEM, rule: 'crash-loop', severity: 'warning', paths: [], at },
+      system: SYSTEM,
+      rule: 'crash-loop',
+      severity: 'warning',
+      paths: [],
+      at,
       title: server
         ? l10n.t('{0} restarted repeatedly', nameMachines([server], live?.sample?.members ?? []))
         : l10n.t('A server restarted repeatedly'),
@@ -344,7 +353,10 @@ function describeLastError(endings: readonly LogEnding[], live: LiveReport | und
   if (failed.length === 0) return [];
   return [
     {
-      ...{ system: SYSTEM, rule: 'unrecognized-errors', remedy: [], paths: [] },
+      system: SYSTEM,
+      rule: 'unrecognized-errors',
+      remedy: [],
+      paths: [],
       severity: failed.every(({ isWorking }) => isWorking) ? 'info' : 'warning',
       title: l10n.t('Unrecognized errors'),
       evidence: describeCount(failed.flatMap(({ lastError }) => lastError ?? [])),
@@ -375,7 +387,10 @@ function describeEnd(log: ProgramLog, logCount: number): Finding {
       ? l10n.t('The log ends without an error')
       : l10n.t('The log ends at {0} without an error', formatTime(endAt));
   return {
-    ...{ system: SYSTEM, rule: 'no-error', severity: 'info', paths: [] },
+    system: SYSTEM,
+    rule: 'no-error',
+    severity: 'info',
+    paths: [],
     title: logCount > 1 ? l10n.t('The logs end without an error') : title,
     evidence: known
       ? l10n.t('Earlier in {0}: {1}.', displayName(file), known.message.title)
@@ -393,7 +408,8 @@ const timesOf = (groups: readonly EntryGroup[]): number[] =>
 function describeCount(groups: readonly EntryGroup[]): string {
   const count = sumOf(groups, (group) => group.count);
   const times = timesOf(groups);
-  const [first, last] = [times[0], times.at(-1)];
+  const first = times[0];
+  const last = times.at(-1);
   if (first === undefined || last === undefined) {
     return count === 1 ? l10n.t('Logged once.') : l10n.t('Logged {0} times.', formatCount(count));
   }
@@ -410,8 +426,11 @@ function describeCount(groups: readonly EntryGroup[]): string {
 const quoteSighting = ({ log, lines }: LogSighting): LogQuote[] => quoteLog(log, lines).slice(0, 3);
 
 const toGap = (file: string, reason: string): NotChecked => ({
-  ...{ system: SYSTEM, rule: 'messages', subject: displayName(file) },
-  ...{ reason, isEssential: true },
+  system: SYSTEM,
+  rule: 'messages',
+  subject: displayName(file),
+  reason,
+  isEssential: true,
 });
 
 function listGaps({ file, problem, lastLines }: ScannedLog): NotChecked[] {

@@ -183,7 +183,8 @@ class ProgramScanner {
     const known = new Map<LogMessage, EntryGroup>();
     const unknown: Partial<Record<'warning' | 'error', EntryGroup>> = {};
     for (const [key, { count, lines, before, burst, first, last }] of this.tallies) {
-      const [firstAt, lastAt] = [this.timeOf(first), this.timeOf(last)];
+      const firstAt = this.timeOf(first);
+      const lastAt = this.timeOf(last);
       const group = { count, line: last.line, lines, before, burst, firstAt, lastAt };
       if (typeof key === 'string') unknown[key] = group;
       else known.set(key, group);

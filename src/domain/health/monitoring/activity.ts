@@ -72,7 +72,9 @@ export function measureActivity(
  * @returns undefined if a server reports neither reads nor packets
  */
 function estimateReads(servers: readonly ServerWindow[], writes: number): number | undefined {
-  let [reads, otherPackets, otherWrites] = [0, 0, writes];
+  let reads = 0;
+  let otherPackets = 0;
+  let otherWrites = writes;
   for (const server of servers) {
     if (server.reads !== undefined) {
       reads += server.reads;

@@ -21,7 +21,8 @@ export interface Disagreement {
 /** Whether two addresses lead to the same server process. Undefined if that can't be told. */
 export function isSameServer(a: MemberSample, b: MemberSample): boolean | undefined {
   if (a.isShared === true || b.isShared === true) return undefined;
-  const [first, second] = [selfReportOf(a), selfReportOf(b)];
+  const first = selfReportOf(a);
+  const second = selfReportOf(b);
   // Keeper numbers the sessions of all its servers in one sequence.
   if (first && second && sampleOf(a)?.isKeeper !== true) return haveSameCreator(first, second);
   const haveOtherIds = a.id !== undefined && b.id !== undefined && a.id !== b.id;

@@ -170,7 +170,8 @@ function buildModel(sample: EnsembleSample): EnsembleModel {
   );
   const inState = (...states: readonly (ServerPresence['state'] | undefined)[]): MemberSample[] =>
     servers.filter(({ address }) => states.includes(presences.get(address)?.state));
-  const [unknown, absent] = [inState('unknown'), inState('down', 'outside')];
+  const unknown = inState('unknown');
+  const absent = inState('down', 'outside');
   const observing = withRole('observer');
   const serves = withRole(...VOTING_ROLES, 'observer').length > 0;
   const facts = {

@@ -48,7 +48,8 @@ export function ensembleWindow(
       servers.set(member.address, serverWindow(was, is, pings(member.address, is)));
     }
   }
-  const [first, second] = [findLeader(before), findLeader(after)];
+  const first = findLeader(before);
+  const second = findLeader(after);
   const transactions = transactionsBetween(before, after);
 
   return {
@@ -69,7 +70,8 @@ export function latestEpoch(sample: EnsembleSample): number | undefined {
 }
 
 function epochChanged(before: EnsembleSample, after: EnsembleSample): boolean {
-  const [was, is] = [latestEpoch(before), latestEpoch(after)];
+  const was = latestEpoch(before);
+  const is = latestEpoch(after);
   // Ignore decreases: the only server with the latest epoch may have missed a sample.
   return was !== undefined && is !== undefined && was < is;
 }
@@ -85,7 +87,8 @@ function transactionsBetween(
     const is = sampleOf(member);
     if (was?.zxid === undefined || is?.zxid === undefined || is.zxid < 0n) continue;
     const seconds = (is.zxidAt - was.zxidAt) / 1000;
-    const [first, last] = [splitZxid(was.zxid), splitZxid(is.zxid)];
+    const first = splitZxid(was.zxid);
+    const last = splitZxid(is.zxid);
     if (seconds <= 0 || first.epoch !== last.epoch) continue;
     if (best !== undefined && is.zxid <= best.zxid) continue;
     const count = last.counter - first.counter;

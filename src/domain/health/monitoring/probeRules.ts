@@ -27,7 +27,8 @@ const SUSPECT_WAIT_MS = SLOW_COMMIT.ms / 3;
  * Little's law estimates the wait as the queue's length divided by the rate of replies.
  */
 export function seemsSlow(before: MemberSample | undefined, after: MemberSample): boolean {
-  const [was, is] = [sampleOf(before), sampleOf(after)];
+  const was = sampleOf(before);
+  const is = sampleOf(after);
   if (!was || !is) return false;
   const queued = Math.min(was.gauges.outstanding ?? 0, is.gauges.outstanding ?? 0);
   const replies = (is.totals.packetsSent ?? Infinity) - (was.totals.packetsSent ?? 0);

@@ -136,7 +136,8 @@ export function findLargestWrites(samples: readonly EnsembleSample[]) {
  */
 export function measureWatchersPerWrite(samples: readonly EnsembleSample[]): number | undefined {
   const shares = listWriters(samples).map(({ latest, steps }) => {
-    const [fired, all] = [latest.totals.firedWatches, countTransactions(latest)];
+    const fired = latest.totals.firedWatches;
+    const all = countTransactions(latest);
     const recent = total(steps, 'transactions');
     if (fired === undefined) return undefined;
     if (recent >= MIN_WRITES) return total(steps, 'firedWatches') / recent;

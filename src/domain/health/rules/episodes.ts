@@ -103,7 +103,13 @@ export function describeEpisodes(episodes: readonly Episode[], now: number): Fin
     const at = Math.max(...group.map(({ to }) => to));
     const times = new Set([group[0].from, at].map((time) => formatTime(time, now)));
     return {
-      ...{ system, rule, paths, servers, chart, cause, at },
+      system,
+      rule,
+      paths,
+      servers,
+      chart,
+      cause,
+      at,
       severity: 'warning',
       isOver: true,
       title: l10n.t('Earlier ({0}): {1}', [...times].join('–'), title),

@@ -1,3 +1,11 @@
+// A rollout's state machine. Times are in milliseconds, on the caller's clock.
+//
+//   watching ◀──▶ deciding ──▶ authorizing ──▶ acting ──▶ deciding …
+//
+// Any failure ends a rollout, but it may first go through `repairing`, which then takes the place of
+// `deciding`. That state waits for an election to finish. In a resize, it also restores a lost quorum,
+// or stops a new server whose data differs from the ensemble's.
+
 import * as l10n from '../../../base/l10n';
 import { sentences } from '../../common/joinText';
 import { hasLeader, isServerUp } from '../../rollout/election';
@@ -8,14 +16,6 @@ import { isReady, isRecovery, type RolloutDecision } from './decide';
 import { findDisturbance, findStray, type RolloutBaseline } from './disturbance';
 import { isServing } from './liveState';
 import { beginAction, type Tracking } from './tracking';
-
-// A rollout's state machine. Times are in milliseconds, on the caller's clock.
-//
-//   watching ◀──▶ deciding ──▶ authorizing ──▶ acting ──▶ deciding …
-//
-// Any failure ends a rollout, but it may first go through `repairing`, which then takes the place of
-// `deciding`. That state waits for an election to finish. In a resize, it also restores a lost quorum,
-// or stops a new server whose data differs from the ensemble's.
 
 /** One bad sample may be a blip, so we wait this long before refusing to start, or recovering a quorum. */
 const PATIENCE_MS = 2_000;

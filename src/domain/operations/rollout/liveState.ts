@@ -89,7 +89,8 @@ export function readStatus(
   id: number,
   isStopped: boolean,
 ): RolloutServer['status'] {
-  const [before, sample] = [samples.at(-2), samples.at(-1)];
+  const before = samples.at(-2);
+  const sample = samples.at(-1);
   const model = sample && modelEnsemble(sample);
   const server = model && serverWithId(model, id);
   if (!before || !server) return 'unknown';

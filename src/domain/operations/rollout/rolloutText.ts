@@ -40,7 +40,8 @@ export function describePhase(
     | undefined,
   isTouched: boolean,
 ): Pick<RolloutRow, 'phase' | 'text'> {
-  const [{ id }, text] = [server, describeStatus(server)];
+  const { id } = server;
+  const text = describeStatus(server);
   if (current?.step.id === id) {
     const acting = {
       start: l10n.t('starting'),

@@ -87,7 +87,10 @@ export function track<Phase extends Tracking>(before: Phase, seen: Observation):
     } else if (hasHappened(pending, model, statusOf(step.id))) {
       pending = undefined;
       if (step.action === 'stop') stopped.push(step.id);
-      else [started, restarted] = [step, [...new Set([...restarted, step.id])]];
+      else {
+        started = step;
+        restarted = [...new Set([...restarted, step.id])];
+      }
     }
   }
 

@@ -1,4 +1,5 @@
 /** Decides a znode's placement from its data, by the case that its format declares. */
+
 import * as l10n from '../../../base/l10n';
 import { type ApplicationTree, UnreadableZnode } from '../../applications/common/applicationTree';
 import type { ChildInput, MembershipInput } from '../../applications/common/memberFormat';

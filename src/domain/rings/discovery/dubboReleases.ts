@@ -1,4 +1,5 @@
 /** How the releases of Dubbo differ in `ConsistentHashLoadBalance`, which runs in the consumer. */
+
 import * as l10n from '../../../base/l10n';
 import { distinct } from '../../applications/common/groups';
 import { listNames } from '../../applications/common/text';

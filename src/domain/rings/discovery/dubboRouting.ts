@@ -1,4 +1,5 @@
 /** Finds what can send Dubbo's calls to other servers than the ring of `providers` says. */
+
 import * as l10n from '../../../base/l10n';
 import { type ApplicationTree, below } from '../../applications/common/applicationTree';
 import { facts, listNames } from '../../applications/common/text';

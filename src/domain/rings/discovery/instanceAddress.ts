@@ -9,7 +9,8 @@ export function parseInstanceAddress(
   path: ZPath,
   data: Uint8Array | undefined,
 ): string | undefined {
-  const [parent, name] = [parentPath(path) ?? ROOT, baseName(path)];
+  const parent = parentPath(path) ?? ROOT;
+  const name = baseName(path);
   const children = [{ name, ...(data && { data }) }];
   const kind = detectMembership(parent, children);
   if (!kind || (kind === 'json' && parseContender(name))) return undefined;

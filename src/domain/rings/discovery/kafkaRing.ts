@@ -2,6 +2,7 @@
  * A Kafka topic's ring: a producer hashes a record's key to a partition, and sends the record to
  * that partition's leader. The znodes are those of Kafka's `ZkData.scala`.
  */
+
 import * as l10n from '../../../base/l10n';
 import {
   type ApplicationTree,

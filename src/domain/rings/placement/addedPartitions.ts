@@ -18,7 +18,8 @@ export function tryMorePartitions(
   assignment: Assignment | undefined,
   whatIf: WhatIf | undefined,
 ): AddedPartitions | undefined {
-  const [now, count] = [assignment?.partitions?.length, Number(whatIf?.options?.['partitions'])];
+  const now = assignment?.partitions?.length;
+  const count = Number(whatIf?.options?.['partitions']);
   if (now === undefined || !Number.isSafeInteger(count) || count <= now) return undefined;
   // Of every lcm(now, count) hashes, only the first `now` have the same remainder for both.
   return { count, moved: 1 - greatestCommonDivisor(now, count) / count };

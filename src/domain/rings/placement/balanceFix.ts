@@ -1,4 +1,5 @@
 /** Finds the one setting that evens out a placement, by trying those that its program has. */
+
 import * as l10n from '../../../base/l10n';
 import { isProblems } from '../../common/problem';
 import { fairShares } from './balance';

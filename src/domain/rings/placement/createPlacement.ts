@@ -1,9 +1,10 @@
-import { isObject } from '../../../base/json';
 /**
  * The entry point from servers to owners. A preset (`presets/`) holds one program's rules, which
  * build ring points or a table (`lookup/`). A preset that names a program places keys bit for bit
  * as it does, and says what it was verified against. The ring page's worker runs this code too.
  */
+
+import { isObject } from '../../../base/json';
 import * as l10n from '../../../base/l10n';
 import { isProblems, problem, type Problem, type Result } from '../../common/problem';
 import { toMembers } from './members';

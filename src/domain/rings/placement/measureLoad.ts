@@ -1,4 +1,5 @@
 /** The figures of the suggested setting and the comparison, on the same keys as the server table. */
+
 import { fairShares } from './balance';
 import { computeMovement, computeOwnerMovement } from './movement';
 import type { Placement } from './placement';

@@ -27,7 +27,8 @@ export function nameAt({ preset, servers }: PlacedList, index: number): string {
 export function listComparedNames({ preset, servers }: PlacedList, other: PlacedList): string[] {
   const addresses = new Map(other.servers.map((server) => [nameOf(server), server.address]));
   return servers.map((server) => {
-    const [name, { address }] = [nameIn(preset, server), server];
+    const name = nameIn(preset, server);
+    const { address } = server;
     const isClear = name === address || (addresses.get(name) ?? address) === address;
     return isClear ? name : `${name} (${address})`;
   });

@@ -79,7 +79,8 @@ function keepsScores(before: Placement, after: Placement, same: ServerMatches): 
  * but not in `input`, because one key cannot stand for both inputs.
  */
 export function findKeyChange(before: Placement, after: Placement): keyof KeyOrigin | undefined {
-  const [old, fresh] = [before.keyOrigin, after.keyOrigin];
+  const old = before.keyOrigin;
+  const fresh = after.keyOrigin;
   // Another program that names no input is assumed to get the same keys.
   const isComparable = before.preset.program === after.preset.program || (old.input && fresh.input);
   if (isComparable && old.input !== fresh.input) return 'input';
@@ -111,7 +112,8 @@ export function groupMovementByServer(
     const row = same.after[i] ?? -1;
     if (row >= 0) gained.set(row, (gained.get(row) ?? 0) + gain);
   });
-  const [old, fresh] = [listComparedNames(before, after), listComparedNames(after, before)];
+  const old = listComparedNames(before, after);
+  const fresh = listComparedNames(after, before);
   const row = (server: Server, name = '', gain = 0, loss = 0): ServerMovement => ({
     name,
     address: server.address,
@@ -134,7 +136,8 @@ export function computeKeyMovement(
   popularity?: ArrayLike<number>,
   onFlow?: FlowListener,
 ): Movement {
-  const [from, to] = [before.ownersOf(keys), after.ownersOf(keys)];
+  const from = before.ownersOf(keys);
+  const to = after.ownersOf(keys);
   const total = sumOf(keys, (_, i) => popularity?.[i] ?? 1);
   const flow: Flow = (add) =>
     from.forEach((owner, i) => add(owner, to[i] ?? -1, popularity?.[i] ?? 1));

@@ -1,6 +1,7 @@
+/** Explains how much of the hash space a change moves, for the ring page, its export and `zkw ring move`. */
+
 import * as l10n from '../../../base/l10n';
 import { greatestCommonDivisor, sum } from '../../common/arithmetic';
-/** Explains how much of the hash space a change moves, for the ring page, its export and `zkw ring move`. */
 import { commaList } from '../../common/joinText';
 import { displayName } from '../../znodes/displayName';
 import { sharePercent } from './loadLevel';
@@ -156,7 +157,8 @@ const listUp = ({ servers }: Placement): number[] =>
 
 function compareServers(before: Placement, after: Placement): Change {
   const same = matchServers(before, after);
-  const [old, fresh] = [listUp(before), listUp(after)];
+  const old = listUp(before);
+  const fresh = listUp(after);
   const oldIndex = new Map(old.map((i) => [same.before[i], i]));
   const newIndex = new Map(fresh.map((j) => [same.after[j], j]));
   const kept = new Map<number, number>();
@@ -200,15 +202,21 @@ function splitRendezvous(
 ) {
   const weigh = ({ preset, servers }: Placement, indexes: Iterable<number>): number =>
     sum([...indexes].map((i) => (preset.weighted ? (servers[i]?.weight ?? 1) : 1)));
-  const [gone, fresh] = [weigh(before, change.removed), weigh(after, change.added)];
+  const gone = weigh(before, change.removed);
+  const fresh = weigh(after, change.added);
   const corners = [...kept]
     .map(([i, j]) => ({ was: weigh(before, [i]), is: weigh(after, [j]) }))
     .sort((a, b) => a.was / a.is - b.was / b.is);
-  let [u, g, slope, integral] = [0, gone + weigh(before, kept.keys()), fresh, 0];
+  let u = 0;
+  let g = gone + weigh(before, kept.keys());
+  let slope = fresh;
+  let integral = 0;
   for (const { was, is } of corners) {
     const step = was / is - u;
     integral += step / (g * (g + slope * step));
-    [u, g, slope] = [u + step, g + slope * step, slope + is];
+    u = u + step;
+    g = g + slope * step;
+    slope = slope + is;
   }
   // The last slope is the total weight afterward.
   const added = fresh / slope - gone * fresh * (integral + 1 / (g * slope));
@@ -287,7 +295,8 @@ function findReason(change: Change): string | undefined {
 }
 
 function changesIds({ before, after, kept }: Change): boolean {
-  const [old, fresh] = [toMembers(before.servers), toMembers(after.servers)];
+  const old = toMembers(before.servers);
+  const fresh = toMembers(after.servers);
   return [...kept].some(([i, j]) => old[i]?.id !== fresh[j]?.id);
 }
 
@@ -309,7 +318,8 @@ function computeModuloMovement(change: Change): number | undefined {
   const { before, after, kept, removed, added, isSamePlacement } = change;
   const isModulo = after.preset.instability === 'modulo';
   if (!isSamePlacement || isModulo || removed.size + added.size === 0) return undefined;
-  const [old, fresh] = [listUp(before), listUp(after)];
+  const old = listUp(before);
+  const fresh = listUp(after);
   const step = greatestCommonDivisor(old.length, fresh.length);
   const slotOf = new Map(fresh.map((j, slot) => [j, slot]));
   const staying = old.filter((i, slot) => {

@@ -1,8 +1,9 @@
-import * as l10n from '../../../base/l10n';
 /**
  * Magnifies the part of a lookup that decides one key. Everything is read from the structure that
  * places keys, so the marks and the rule are enough to work out the owner by hand.
  */
+
+import * as l10n from '../../../base/l10n';
 import { sentences } from '../../common/joinText';
 import { toHex32 } from './hashes/limbs';
 import { type Jump, jumpBucket } from './lookup/jump';
@@ -136,7 +137,8 @@ const formatPosition = (position: bigint, bits: 32 | 64): string =>
 
 /** Counts the points below a position. */
 function countBelow(points: Points, position: bigint): number {
-  let [from, to] = [0, points.hi.length];
+  let from = 0;
+  let to = points.hi.length;
   while (from < to) {
     const middle = (from + to) >>> 1;
     if (positionAt(points, middle) < position) from = middle + 1;
@@ -413,7 +415,8 @@ function magnifyScores(
   const isComparable = oldLookup?.kind === 'rendezvous' && oldLookup.weighted === lookup.weighted;
   const old = before && isComparable ? rank(oldLookup, before) : live;
   const scoresIn = (list: typeof live) => new Map(list.map(({ server, score }) => [server, score]));
-  const [scores, oldScores] = [scoresIn(live), scoresIn(old)];
+  const scores = scoresIn(live);
+  const oldScores = scoresIn(old);
   const isKept = ({ server, score }: (typeof live)[number]): boolean =>
     scores.get(server) === score && oldScores.get(server) === score;
   const previous = old[0] && isKept(old[0]) ? live.find(isKept) : old[0];

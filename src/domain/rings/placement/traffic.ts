@@ -1,4 +1,5 @@
 /** A list of keys with repeats is traffic. The ring page and `zkw` both count and judge it here. */
+
 import * as l10n from '../../../base/l10n';
 import { displayName } from '../../znodes/displayName';
 import { toAddressText } from './keyKinds';

@@ -1,12 +1,12 @@
-import type { Jump } from './lookup/jump';
-import type { Rendezvous } from './lookup/rendezvous';
-import type { HashRing } from './lookup/ring';
-import type { LookupTable } from './lookup/table';
-
 /*
  * Public types for key placement: which server a key maps to, exactly as a real program computes
  * it. A preset defines how keys are hashed and how the hash space is divided among servers.
  */
+
+import type { Jump } from './lookup/jump';
+import type { Rendezvous } from './lookup/rendezvous';
+import type { HashRing } from './lookup/ring';
+import type { LookupTable } from './lookup/table';
 
 /**
  * A server in a pool. `weight` defaults to 1, and a server with weight 0 gets no keys. `name`

@@ -1,4 +1,5 @@
 /** Turns a pasted URL into what a proxy sees when a client requests it. */
+
 import { decodeUtf8, encodeUtf8 } from '../../common/textCoding';
 
 interface UrlKey {
@@ -29,7 +30,10 @@ export function toRequestUri(key: Uint8Array): Uint8Array {
   return url ? encodeUtf8(url.uri) : key;
 }
 
-const [PERCENT, DOT, SLASH, QUESTION_MARK] = [37, 46, 47, 63];
+const PERCENT = 37;
+const DOT = 46;
+const SLASH = 47;
+const QUESTION_MARK = 63;
 
 /** Drops the query, decodes the path, and resolves `//`, `.` and `..`, as nginx does for `$uri`. */
 export function toNormalizedPath(key: Uint8Array): Uint8Array {

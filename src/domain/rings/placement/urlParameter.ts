@@ -1,4 +1,5 @@
 /** Takes a hashed parameter out of a URL as the proxy does. Neither HAProxy nor nginx decodes it. */
+
 import * as l10n from '../../../base/l10n';
 import { encodeUtf8 } from '../../common/textCoding';
 import { displayName } from '../../znodes/displayName';

@@ -58,7 +58,8 @@ export function applyWhatIf<S extends Server>(
   const find = <T>(changes: ReadonlyMap<string, T>, server: Server): T | undefined =>
     changes.get(nameOf(server)) ??
     (names.has(server.address) ? undefined : changes.get(server.address));
-  const [gone, empty] = [flags(removed), flags(drained)];
+  const gone = flags(removed);
+  const empty = flags(drained);
   const lost = new Set(lostZones);
   const weightOf = new Map(Object.entries(weights));
   return all

@@ -105,7 +105,8 @@ function toRing(target: Target, find: FindSection, budget: Budget): RingOrReason
     const ofMethod = isInherited ? query.get(`${target.method}.${name}`) : undefined;
     return ofMethod ?? own(name) ?? query.get(name);
   };
-  const [loadbalance, nodes] = [get('loadbalance'), get('hash.nodes')];
+  const loadbalance = get('loadbalance');
+  const nodes = get('hash.nodes');
   if (NOT_HASHED.test(loadbalance ?? '') && placeholders.length === 0) {
     return notHashed(loadbalance ?? '');
   }

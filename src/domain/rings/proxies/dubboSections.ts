@@ -1,5 +1,6 @@
-import { SaxesParser } from 'saxes';
 /** Reads Dubbo's settings from Spring XML, YAML and properties files into one shape. */
+
+import { SaxesParser } from 'saxes';
 import * as l10n from '../../../base/l10n';
 import type { Budget } from './budget';
 import { MalformedFileError } from './reasons';

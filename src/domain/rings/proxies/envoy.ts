@@ -213,7 +213,8 @@ function readServer(
   };
   const place = protoAt(lbEndpoint, 'endpoint', 'address') ?? lbEndpoint;
   const socket = protoAt(place, 'socket_address');
-  const [host, port] = [textAt(socket, 'address'), textAt(socket, 'port_value')];
+  const host = textAt(socket, 'address');
+  const port = textAt(socket, 'port_value');
   const address = textAt(place, 'pipe', 'path') ?? toAddress(host, port);
   if (address === undefined) {
     if (protoAt(place, 'envoy_internal_address')) return unsupported('envoy_internal_address');

@@ -65,7 +65,8 @@ const TOKEN =
 
 function* parseDirectives(text: string): Generator<Directive> {
   let words: string[] = [];
-  let [line, first] = [1, 1];
+  let line = 1;
+  let first = 1;
   for (const [piece, double, single, comment, plain, end, blank] of text.matchAll(TOKEN)) {
     if (end !== undefined) {
       yield { line: first, words, end };

@@ -1,4 +1,5 @@
 /** The reasons and warnings that apply to several programs. */
+
 import * as l10n from '../../../base/l10n';
 import { displayName } from '../../znodes/displayName';
 import type { NoRing, PoolWarning } from './pool';

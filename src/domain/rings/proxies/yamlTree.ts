@@ -113,7 +113,8 @@ function openMapping(line: number): Pick<OpenCollection, 'node' | 'add'> {
 
 /** Finds the line of a position by stepping from the previous one, which is always nearby. */
 function createLineFinder(text: string): (position: number) => number {
-  let [line, at] = [1, 0];
+  let line = 1;
+  let at = 0;
   return (position) => {
     // Empty values have no position.
     if (position < 0) return line;

@@ -69,9 +69,7 @@ export function formatIpAddress(bytes: Uint8Array): string {
   if (text.startsWith('0:0:0:0:0:ffff:')) return `::ffff:${bytes.subarray(12).join('.')}`;
   const [longest] = [...text.matchAll(/\b0(?::0)+\b/g)].sort((a, b) => b[0].length - a[0].length);
   if (longest === undefined) return text;
-  const [before, after] = [
-    text.slice(0, longest.index),
-    text.slice(longest.index + longest[0].length),
-  ];
+  const before = text.slice(0, longest.index);
+  const after = text.slice(longest.index + longest[0].length);
   return `${before || ':'}${after || ':'}`;
 }

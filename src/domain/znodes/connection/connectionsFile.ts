@@ -54,10 +54,8 @@ export function parseConnectionsFile(text: string): Result<ConnectionsFile> {
     if (typeof profile === 'string') return invalid(`connections[${index}]: ${profile}`);
     profiles.push(isPreset ? { ...profile, isApproved: entry['isApproved'] === true } : profile);
   }
-  const [listed, replaced] = [
-    profiles.slice(0, connections.length),
-    profiles.slice(connections.length),
-  ];
+  const listed = profiles.slice(0, connections.length);
+  const replaced = profiles.slice(connections.length);
   const usable = listed.flatMap((profile) =>
     needsApproval(profile) ? replaced.filter(({ id }) => id === profile.id) : [profile],
   );

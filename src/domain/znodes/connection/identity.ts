@@ -106,7 +106,8 @@ function compareMembers(
 ): 'distinctive' | 'alike' | 'conflicting' | 'silent' {
   if (!a.members || !b.members) return 'silent';
   const isRemote = ({ host }: Member): boolean => !isOwnHost(host);
-  const [ours, theirs] = [a.members.filter(isRemote), b.members.filter(isRemote)];
+  const ours = a.members.filter(isRemote);
+  const theirs = b.members.filter(isRemote);
   if (ours.length + theirs.length === 0) return 'silent';
   const common = ours.filter(({ host, client }) =>
     theirs.some((other) => other.host === host && other.client?.port === client?.port),

@@ -2,6 +2,7 @@
  * Finds text that JSON (RFC 8259, section 7) or `java.util.Properties` wrote with backslash
  * escapes, such as `mysql:\/\/`, `mysql\://` and `\u4e2d`, and writes replacements the same way.
  */
+
 import { isStrictJson } from '../../../base/json';
 import { escapeUnit } from '../../common/escape';
 import { guessLanguage } from '../language';
@@ -83,7 +84,8 @@ export function findInValue(name: string, text: string, pattern: RegExp, max: nu
 }
 
 function hasMatch(stored: string, pattern: RegExp): boolean {
-  for (let [text, level] = [stored, 0]; text.search(pattern) < 0; level++) {
+  let text = stored;
+  for (let level = 0; text.search(pattern) < 0; level++) {
     if (level === MAX_LEVELS || !text.includes('\\')) return false;
     text = text.replace(ESCAPE, readEscape);
   }
@@ -94,7 +96,8 @@ function hasMatch(stored: string, pattern: RegExp): boolean {
 function unescape(source: Unescaped): Unescaped {
   const starts = new Uint32Array(source.text.length);
   const ends = new Uint32Array(source.text.length);
-  let [from, length] = [0, 0];
+  let from = 0;
+  let length = 0;
   const copyUntil = (end: number): void => {
     for (; from < end; from++, length++) {
       starts[length] = source.starts[from] ?? 0;

@@ -70,7 +70,8 @@ export function compactJson(text: string, original: string): string | undefined 
   const gaps = original.split(TOKEN);
   const style = learnSpacing(old, gaps);
   const shared = Math.min(tokens.length, old.length);
-  let [head, tail] = [0, 0];
+  let head = 0;
+  let tail = 0;
   while (head < shared && tokens[head] === old[head]) head++;
   while (head + tail < shared && tokens.at(-1 - tail) === old.at(-1 - tail)) tail++;
   const gapBefore = (index: number): string | undefined => {
@@ -85,7 +86,8 @@ export function compactJson(text: string, original: string): string | undefined 
 
 /** Names the kind of gap before a token by the punctuation next to it. `_` stands for the gap. */
 function placeBefore(tokens: readonly string[], index: number): string {
-  const [last, next] = [tokens[index - 1], tokens[index]];
+  const last = tokens[index - 1];
+  const next = tokens[index];
   if (last === undefined || next === undefined) return '';
   const left = '{[,:'.includes(last) ? last : '';
   return `${left}_${'}],:'.includes(next) ? next : ''}`;
@@ -99,7 +101,8 @@ function learnSpacing(tokens: readonly string[], gaps: readonly string[]): Map<s
     if (!style.has(place)) style.set(place, gaps[i]?.slice(0, 1) ?? '');
   }
   // A writer that puts a space after one separator, as Python does, puts one after the other too.
-  const [comma, colon] = [style.get(',_'), style.get(':_')];
+  const comma = style.get(',_');
+  const colon = style.get(':_');
   return style.set(',_', comma ?? colon ?? '').set(':_', colon ?? comma ?? '');
 }
 

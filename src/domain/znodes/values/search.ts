@@ -208,7 +208,8 @@ export function replaceMatches(
   matches: readonly TextMatch[],
   replacement: Replacement,
 ): string {
-  let [result, from] = ['', 0];
+  let result = '';
+  let from = 0;
   for (const match of matches) {
     result += text.slice(from, match.offset) + expandReplacement(replacement, match);
     from = match.offset + (match.captures[0] ?? '').length;

@@ -108,7 +108,10 @@ const DEBIAN_JARS = '/usr/share/java';
  * and a logger that needs no configuration file.
  */
 const MORE_JARS = [
-  ...['servlet-api', 'netty-codec', 'netty-resolver', 'netty-transport-native-unix-common'],
+  'servlet-api',
+  'netty-codec',
+  'netty-resolver',
+  'netty-transport-native-unix-common',
   'slf4j-simple',
 ].map((name) => join(DEBIAN_JARS, `${name}.jar`));
 

@@ -125,7 +125,8 @@ async function readQuotas(
     const quota = await client.getQuota(at, options);
     if (!quota) return;
     for (const unit of ['count', 'bytes'] as const) {
-      const [soft, hard] = [quota.limits[unit], quota.limits[`${unit}HardLimit`]];
+      const soft = quota.limits[unit];
+      const hard = quota.limits[`${unit}HardLimit`];
       quotas.push({ path: at, unit, used: quota.used[unit], soft, hard });
     }
   };

@@ -30,10 +30,12 @@ export async function readChartHistory(
   const client = new PrometheusClient(options);
   const { queries } = await detectExporter(client, options.selector, now);
   const stepMinutes = MIN_STEP_MINUTES * Math.ceil(minutes / MAX_ROWS / MIN_STEP_MINUTES);
-  const [step, to] = [stepMinutes * 60_000, Math.floor(now / 1000) * 1000];
+  const step = stepMinutes * 60_000;
+  const to = Math.floor(now / 1000) * 1000;
   const range = { from: to - Math.ceil(minutes / stepMinutes) * step, to, step };
   const window = `${stepMinutes}m`;
-  const [lines, { reads, writes }] = [queries.charts(window), queries.usage(window)];
+  const lines = queries.charts(window);
+  const { reads, writes } = queries.usage(window);
   const charts = await Promise.all(
     CHARTS.map(async (id) => {
       const total = id === 'reads' ? reads : id === 'writes' ? writes : undefined;

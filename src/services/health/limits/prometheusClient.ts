@@ -79,7 +79,8 @@ export class PrometheusClient {
   async queryRange(query: string | undefined, range: TimeRange): Promise<TimeSeries[]> {
     if (query === undefined) return [];
     const { from, to, step } = range;
-    const [start, end] = [String(from / 1000), String(to / 1000)];
+    const start = String(from / 1000);
+    const end = String(to / 1000);
     const data = await this.get('query_range', { query, start, end, step: String(step / 1000) });
     const result = isObject(data) ? data['result'] : undefined;
     if (!Array.isArray(result)) throw this.unexpectedReply();
@@ -91,7 +92,8 @@ export class PrometheusClient {
 
   /** Lists the labels of the series that match a selector and have samples in a range. */
   async findSeries(selector: string, { from, to }: Omit<TimeRange, 'step'>): Promise<Labels[]> {
-    const [start, end] = [String(from / 1000), String(to / 1000)];
+    const start = String(from / 1000);
+    const end = String(to / 1000);
     const data = await this.get('series', { 'match[]': selector, start, end });
     if (!Array.isArray(data)) throw this.unexpectedReply();
     return data.map(toLabels);

@@ -131,7 +131,8 @@ function findMismatch(
   }
   const live = measureUsage(observations).znodes;
   if (live === undefined || znodes === undefined) return undefined;
-  const [low, high] = [Math.min(live, znodes), Math.max(live, znodes)];
+  const low = Math.min(live, znodes);
+  const high = Math.max(live, znodes);
   if (high < MISMATCH.factor * low || high - low < MISMATCH.znodes) return undefined;
   return l10n.t(
     'Prometheus has {0} znodes for the last hour, but this ensemble has {1}. Check that the selector matches this ensemble.',
@@ -179,7 +180,8 @@ async function readFileSystem(
   const available = new Map(free.map((series) => [keyOf(series), series.points[0]?.value]));
   const mounts = sizes.flatMap((series) => {
     const { instance, mountpoint } = series.labels;
-    const [bytes, left] = [series.points[0]?.value, available.get(keyOf(series))];
+    const bytes = series.points[0]?.value;
+    const left = available.get(keyOf(series));
     if (!instance || !mountpoint || !bytes || left === undefined) return [];
     return [{ instance, mountpoint, bytes, freeShare: left / bytes }];
   });

@@ -37,7 +37,8 @@ export async function keepRecordingUsage(
   folder: string,
   log: Logger,
 ): Promise<void> {
-  const [check, store] = [LiveCheck.of(sampler), new UsageStore(folder, sampler.route)];
+  const check = LiveCheck.of(sampler);
+  const store = new UsageStore(folder, sampler.route);
   check.recall(await store.readBaseline());
   let recordedAt = -Infinity;
   check.onDidChange(() => {

@@ -88,7 +88,8 @@ export class UsageStore {
 
   /** Runs a load test of about `seconds`, and records when, so that it isn't taken for a peak. */
   async duringLoadTest<T>(seconds: number, test: () => Promise<T>): Promise<T> {
-    const [earlier, from] = [await this.readLoadTests(), Date.now()];
+    const earlier = await this.readLoadTests();
+    const from = Date.now();
     // The test is useful even where nothing can be saved, such as in a read-only container.
     const save = (until: number): Promise<void> =>
       this.write('tests', [...earlier, { from, until }]).catch(() => undefined);
@@ -155,7 +156,9 @@ export class UsageStore {
 
 function parseDataState(value: unknown): DataState | undefined {
   if (!isObject(value)) return undefined;
-  const [at, znodes, zxid] = [readNumber(value, 'at'), readNumber(value, 'znodes'), value['zxid']];
+  const at = readNumber(value, 'at');
+  const znodes = readNumber(value, 'znodes');
+  const zxid = value['zxid'];
   const isZxid = typeof zxid === 'string' && /^\d{1,19}$/.test(zxid);
   return at && znodes !== undefined && isZxid ? { at, znodes, zxid: BigInt(zxid) } : undefined;
 }

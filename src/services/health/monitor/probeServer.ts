@@ -104,7 +104,8 @@ async function timeCommits(client: ZkClient, stop: AbortSignal): Promise<number 
     return performance.now() - start;
   };
   const end = performance.now() + SLOW_COMMIT.forMs;
-  let [commitMs, readMs] = [Infinity, Infinity];
+  let commitMs = Infinity;
+  let readMs = Infinity;
   try {
     // One slow commit proves nothing, since our own link may have stalled during it.
     for (let count = 0; count < 2 || performance.now() < end; count++) {

@@ -204,7 +204,8 @@ function simulatedCloser(servers: Servers, onRun: (action: string) => void): Clo
       const attempted: ClientSession[] = [];
       for (const client of batch) {
         if (!(await mayClose(client))) continue;
-        const [{ target }, id] = [servers.serverAt(client.server), formatSessionId(client.id)];
+        const { target } = servers.serverAt(client.server);
+        const id = formatSessionId(client.id);
         onRun(`drop ${id}`);
         await dropSimulatedConnection(target, id, exchangeOptions(servers.options));
         attempted.push(client);

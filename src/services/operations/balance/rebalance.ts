@@ -258,7 +258,9 @@ class Run {
       reader,
       options: { included },
     } = this;
-    let [state, dueAt, expirations] = [this.input, reader.now() + RECHECK_MS, 0];
+    let state = this.input;
+    let dueAt = reader.now() + RECHECK_MS;
+    let expirations = 0;
     const guard = {
       danger: undefined as Ending | undefined,
       mayClose: async (client: ClientSession): Promise<boolean> => {

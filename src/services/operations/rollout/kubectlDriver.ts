@@ -42,7 +42,8 @@ export class KubectlDriver implements RolloutDriver {
     const { rows, remaining } = progress;
     if (remaining.length === 0) return;
     const slots = await readPods(this.group);
-    [this.checked, this.progress] = [checkControllers(slots, progress), progress];
+    this.checked = checkControllers(slots, progress);
+    this.progress = progress;
     const claims: string[] = [];
     for (const [id, slot] of this.checked) {
       // A pod that has returned shows whether the new template has moved the data.

@@ -97,6 +97,7 @@ async function sampleUntilDecided(reader: PhaseReader, isResize: boolean) {
     const [tracked, decision] = await reader.read(phase, isFresh);
     const [next, { kind }] = advance(tracked, { decision, isFresh }, Date.now());
     if (kind !== 'poll' && kind !== 'refresh') return [next, decision] as const;
-    [phase, isFresh] = [next, kind === 'refresh'];
+    phase = next;
+    isFresh = kind === 'refresh';
   }
 }

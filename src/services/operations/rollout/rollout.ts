@@ -111,7 +111,8 @@ class Rollout {
       if (options.stopSignal?.aborted) this.report({ request: 'stop' });
       const sample = { ...this.events, decision, isFresh, lockLoss: lock.loss };
       const [phase, effect] = advance(tracked, sample, Date.now());
-      [this.phase, this.events] = [phase, {}];
+      this.phase = phase;
+      this.events = {};
       const logged = await this.checkLogs(effect);
       if (logged) return logged;
       if (effect.kind === 'end')

@@ -33,7 +33,8 @@ export class SaslCheck {
    */
   async findObjection(nextId: number | undefined): Promise<RolloutDecision | undefined> {
     const servers = this.observer.model.servers.flatMap((server) => {
-      const [{ id, address }, session] = [server, selfReportOf(server)];
+      const { id, address } = server;
+      const session = selfReportOf(server);
       const version = sampleOf(server)?.version;
       return id !== undefined && session && version ? { id, address, session, version } : [];
     });

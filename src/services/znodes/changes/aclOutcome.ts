@@ -1,4 +1,5 @@
 /** Says who can do what after a change to ACLs, and whether anyone can change them again. */
+
 import * as l10n from '../../../base/l10n';
 import { groupBy } from '../../../domain/common/groupBy';
 import { formatCount } from '../../../domain/common/numbers';

@@ -61,7 +61,8 @@ interface AccessGain {
 
 /** The permissions that `after` grants and `before` does not. Entries are compared by id. */
 function accessGain(before: Acl, after: Acl): AccessGain {
-  let [anonymous, users] = [0, 0];
+  let anonymous = 0;
+  let users = 0;
   for (const entry of orOpen(after)) {
     if (entry.scheme === 'auth' || entry.scheme === 'hidden') continue;
     const granted = orOpen(before)

@@ -171,7 +171,8 @@ export class ChangeFeed extends DisposableOwner {
 
   /** After a crash, an instance often registers again before its old session expires. */
   private hasSuccessor(old: Sighting): boolean {
-    const [{ path, stat }, address] = [old, labelInstance(old, this.options)];
+    const { path, stat } = old;
+    const address = labelInstance(old, this.options);
     // Without a port, it may be another process on the same host.
     if (!stat || !/:\d+$/.test(address ?? '')) return false;
     return this.known
@@ -207,7 +208,8 @@ export class ChangeFeed extends DisposableOwner {
 
   private release(path: ZPath): void {
     if (this.covers(path)) return;
-    const [stat, names] = [this.model.peekStat(path), this.model.peekChildren(path)];
+    const stat = this.model.peekStat(path);
+    const names = this.model.peekChildren(path);
     this.known.forget(path, { keepStat: stat !== undefined, keepNames: names !== undefined });
   }
 

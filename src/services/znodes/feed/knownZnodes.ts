@@ -175,7 +175,8 @@ export class KnownZnodes {
     path: ZPath,
     type: 'created' | 'deleted',
   ): Pick<FeedChange, 'handover' | 'isWaiting'> | undefined {
-    const [parent, name] = [parentPath(path), baseName(path)];
+    const parent = parentPath(path);
+    const name = baseName(path);
     const names = parent && this.nodes.get(parent)?.names;
     if (!parent || !names) return undefined;
     const isContender = names.size <= MAX_CONTENDERS && isContenderName(name);

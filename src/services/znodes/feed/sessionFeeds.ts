@@ -52,7 +52,8 @@ export class RecordedFeed extends ChangeFeed {
   private claim({ operation, paths, result }: WriteEntry): void {
     const types = ECHOES[operation];
     if (result !== 'ok' || !types) return;
-    const [now, left] = [Date.now(), new Set(paths)];
+    const now = Date.now();
+    const left = new Set(paths);
     for (let at = this.digest.events.length - 1; left.size > 0; at--) {
       const event = this.digest.events[at];
       if (!event || now - event.time > ECHO_MS) break;

@@ -26,7 +26,8 @@ export function thinFeed(events: readonly FeedEvent[], max: number): FeedEvent[]
     .filter((event) => event.type !== 'gap' || event.reason !== 'dropped')
     .map((event) => ({ event, source: sourceOf(event) }));
   const ranks = groupBy(candidates, ({ event }) => isHighPriority(event));
-  const [important = [], others = []] = [ranks.get(true), ranks.get(false)];
+  const important = ranks.get(true) ?? [];
+  const others = ranks.get(false) ?? [];
   const keptOthers = share(others, Math.max(Math.ceil(OTHERS_SHARE * max), max - important.length));
   const kept = new Set([...keptOthers, ...share(important, max - keptOthers.length)]);
   const cut = events.findLast((event) => !kept.has(event));
@@ -39,7 +40,8 @@ export function thinFeed(events: readonly FeedEvent[], max: number): FeedEvent[]
 function isHighPriority(event: FeedEvent): boolean {
   if (isFeedMark(event)) return event.type !== 'locks';
   if (event.type === 'dataChanged') return true;
-  const [name, stat] = [baseName(event.path), (event.after ?? event.before)?.stat];
+  const name = baseName(event.path);
+  const stat = (event.after ?? event.before)?.stat;
   return stat && isEphemeral(stat) ? !parseContender(name) : parseUrlName(name) !== undefined;
 }
 

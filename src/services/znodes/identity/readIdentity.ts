@@ -4,6 +4,7 @@
  * and `domain/znodes/connection/protection.ts` decides which flags carry over or that the user must
  * be asked. Every write waits for that decision in `Writer.checkEnsemble`.
  */
+
 import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { compareData, type EnsembleIdentity } from '../../../domain/znodes/connection/identity';
@@ -56,7 +57,8 @@ export function stayOnEnsemble(client: ZkReader, route: Route): () => Promise<vo
   first.catch(() => undefined); // reported by the first write, if there is one
   const change = { isSameAddress: true, isForwardable: isForwardable(route) };
   return async () => {
-    const [then, now] = [await first, await identifyEnsemble(client)];
+    const then = await first;
+    const now = await identifyEnsemble(client);
     if (then === now || compareData(then, now, change) === 'same') return;
     throw new UserError(l10n.t('The connection now leads to another ensemble.'));
   };
@@ -65,7 +67,8 @@ export function stayOnEnsemble(client: ZkReader, route: Route): () => Promise<vo
 async function readIdentity(client: ZkReader): Promise<EnsembleIdentity> {
   // A follower that lags would look like an ensemble whose history was rewound.
   const [config] = await Promise.all([readConfig(client), client.sync(ROOT)]);
-  const [zxid, time] = [String(client.lastZxid), Date.now()];
+  const zxid = String(client.lastZxid);
+  const time = Date.now();
   const { stats, isComplete } = await client.statTopLevel();
   const oldestZnodes = stats
     // Servers create their own znodes without a transaction.

@@ -80,7 +80,8 @@ export async function* differences(
   right: Side,
   onUncompared?: (path: ZPath) => void,
 ): AsyncGenerator<Difference> {
-  const [lefts, rights] = [iterate(left), iterate(right)];
+  const lefts = iterate(left);
+  const rights = iterate(right);
   let closedLeft: ZPath | undefined;
   let closedRight: ZPath | undefined;
   try {
@@ -160,7 +161,8 @@ function compareZnodes(
   if (path === undefined || !isPersistent) return undefined;
   if (!left || !right) return { path, left, right, data: false, acl: false, kind: false };
   const data = !!left.data && !!right.data && !isSameData(left.data, right.data);
-  const [leftAcl, rightAcl] = [exactAcl(left), exactAcl(right)];
+  const leftAcl = exactAcl(left);
+  const rightAcl = exactAcl(right);
   const acl = !!leftAcl && !!rightAcl && !sameAcl(leftAcl, rightAcl);
   const kind = left.isEphemeral !== right.isEphemeral;
   return data || acl || kind ? { path, left, right, data, acl, kind } : undefined;

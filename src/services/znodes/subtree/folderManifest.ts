@@ -95,7 +95,8 @@ export function parseManifest(bytes: Uint8Array, file: string): Manifest {
   }
   const manifest = new Map<ZPath, ManifestEntry>();
   for (const [key, value] of Object.entries(znodes)) {
-    const [path, entry] = [parsePath(key), parseEntry(value)];
+    const path = parsePath(key);
+    const entry = parseEntry(value);
     if (path === undefined) throw new UserError(l10n.t('{0}: {1}', file, describeInvalidPath(key)));
     if (!entry) {
       throw new UserError(

@@ -209,7 +209,8 @@ async function listFolder(
 
   const children = findChildren(entries, context, locate);
   for (const name of sortNames([...children.keys()])) {
-    const [entry, at] = [children.get(name), childPath(path, name)];
+    const entry = children.get(name);
+    const at = childPath(path, name);
     const inner = childContext(context, name);
     if (entry && (isHidden(entry) || !(entry.isDirectory() || entry.isFile()))) {
       listed.push({ znode: skippedZnode(at) });

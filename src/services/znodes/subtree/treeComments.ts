@@ -80,8 +80,11 @@ function unquote(text: string): string {
  * @param batches the lines of the file, without line breaks
  */
 export async function checkCompleteness(batches: AsyncIterable<string[]>): Promise<boolean> {
-  let [titles, starts, number] = [0, 0, 0];
-  let [hasEntries, isClosed] = [false, false];
+  let titles = 0;
+  let starts = 0;
+  let number = 0;
+  let hasEntries = false;
+  let isClosed = false;
   for await (const lines of batches) {
     for (const line of lines) {
       number++;

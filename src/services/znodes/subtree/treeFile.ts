@@ -103,7 +103,8 @@ export async function openTreeFile(open: OpenText, keptBytes = 0) {
   // Check this first, because truncation also causes syntax errors.
   const isComplete = await checkCompleteness(splitLines(open()));
   let kept: TreeZnode[][] | undefined = [];
-  let [bytes, isSorted] = [0, true];
+  let bytes = 0;
+  let isSorted = true;
   let last: ZPath | undefined;
   for await (const batch of readEntries(open())) {
     for (const { path, data } of batch) {
@@ -160,7 +161,8 @@ async function* splitLines(chunks: AsyncIterable<string>): AsyncGenerator<string
 /** Yields batches of entries in file order, each with only the ACL that it states itself. */
 async function* readEntries(chunks: AsyncIterable<string>): AsyncGenerator<TreeZnode[]> {
   let batch: string[] = [];
-  let [length, firstLine] = [0, 1];
+  let length = 0;
+  let firstLine = 1;
   const sequences = new Map<string, number>();
   const flush = (): TreeZnode[] => {
     const entries = parseBatch(batch, firstLine).map((entry) => {
@@ -168,7 +170,9 @@ async function* readEntries(chunks: AsyncIterable<string>): AsyncGenerator<TreeZ
       sequences.delete(entry.path);
       return nextSequence === undefined ? entry : { ...entry, nextSequence };
     });
-    [batch, length, firstLine] = [[], 0, firstLine + batch.length];
+    firstLine += batch.length;
+    batch = [];
+    length = 0;
     return entries;
   };
   for await (const lines of splitLines(chunks)) {

@@ -5,6 +5,7 @@
  * `getChildren` calls return (`extHostTreeViews.ts`). The rows stay on screen meanwhile, and a menu,
  * button or key on one of them passes undefined instead of the row.
  */
+
 import { PREFIX, Views } from './contributions';
 
 /** The `contributes.menus` of the manifest. */

@@ -26,7 +26,8 @@ export class LiveFindings extends DisposableOwner {
   }
 
   set(connectionId: string, findings: readonly Finding[]): void {
-    const [before, after] = [this.marks.get(connectionId), markPaths(findings)];
+    const before = this.marks.get(connectionId);
+    const after = markPaths(findings);
     this.marks.set(connectionId, after);
     const paths = [...new Set([...(before?.keys() ?? []), ...after.keys()])].filter(
       (path) => summarize(before?.get(path)) !== summarize(after.get(path)),

@@ -24,6 +24,7 @@ export function toReadableValue(
 export function formatDiffSides(left: string, right: string): [string, string] {
   const format = (text: string): string =>
     text.length <= PREVIEW_BYTES && isOneLineJson(text) ? (formatJson(text) ?? text) : text;
-  const [a, b] = [format(left), format(right)];
+  const a = format(left);
+  const b = format(right);
   return a === b && left !== right ? [left, right] : [a, b];
 }

@@ -22,7 +22,8 @@ const toLine = (data: Uint8Array) =>
  * @param other a value shown next to it. The excerpt then includes their first difference
  */
 export function formatExcerpt(data: Uint8Array, other?: Uint8Array): string {
-  const [text, otherText = ''] = [toLine(data), other && toLine(other)];
+  const text = toLine(data);
+  const otherText = (other && toLine(other)) ?? '';
   if (text === undefined || text.includes('\0')) return l10n.t('binary data');
   if (text === '') return l10n.t('no text');
   let same = 0;

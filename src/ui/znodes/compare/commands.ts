@@ -177,7 +177,8 @@ export class Comparisons {
 
   private async compareZnodes(left: ZnodeLocation, right: ZnodeLocation): Promise<void> {
     const [a, b] = [left, right].map(({ connectionId }) => this.nameOf(connectionId));
-    const [from, to] = [shortPath(left.path), shortPath(right.path)];
+    const from = shortPath(left.path);
+    const to = shortPath(right.path);
     const title =
       left.connectionId === right.connectionId
         ? `${from} ↔ ${to}`

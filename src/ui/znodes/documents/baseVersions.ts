@@ -85,7 +85,8 @@ export class BaseVersions {
    * unless the new document shows the value that the text was based on.
    */
   move(from: string, to: string): void {
-    const [old, now] = [this.current.get(from), this.current.get(to)];
+    const old = this.current.get(from);
+    const now = this.current.get(to);
     if (old?.text === undefined || old.text !== now?.text) this.forget(to);
   }
 

@@ -58,8 +58,14 @@ export function renderData(
 
 /** Candidate charsets for text that isn't UTF-8, most common first. */
 const CHARSETS = [
-  ...['gb18030', 'shift_jis', 'euc-kr', 'big5'],
-  ...['windows-1252', 'windows-1251', 'utf-16le', 'utf-16be'],
+  'gb18030',
+  'shift_jis',
+  'euc-kr',
+  'big5',
+  'windows-1252',
+  'windows-1251',
+  'utf-16le',
+  'utf-16be',
 ];
 
 /** Lists the charsets that can decode a value, each with an excerpt of the result. */

@@ -130,7 +130,8 @@ function buildLenses(
     lenses.push({ title: reason, ...(isBySetting && { ...settings, arguments: [query] }) });
   }
   if (shown.shownBytes < shown.totalBytes) {
-    const [part, whole] = [bytes(shown.shownBytes), bytes(shown.totalBytes)];
+    const part = bytes(shown.shownBytes);
+    const whole = bytes(shown.totalBytes);
     lenses.push({ title: l10n.t('Preview: the first {0} of {1}', part, whole) });
     lenses.push({ title: l10n.t('Load all'), command: Commands.znodeLoadAll, arguments: [uri] });
   }

@@ -154,7 +154,8 @@ export interface ChangeRow {
  */
 export function buildChangeRows(changes: readonly PastChange[]): ChangeRow[] {
   const rows: ChangeRow[] = [];
-  let [lastZxid, index] = [-1n, 0];
+  let lastZxid = -1n;
+  let index = 0;
   for (const change of changes.toReversed()) {
     index = change.zxid === lastZxid ? index + 1 : 0;
     lastZxid = change.zxid;

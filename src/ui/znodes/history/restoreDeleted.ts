@@ -20,7 +20,8 @@ export async function restoreDeleted(
   { path, stat, data, access }: Sighting & Required<Pick<Sighting, 'stat' | 'data'>>,
   services: ChangeServices,
 ): Promise<void> {
-  const [title, name] = [l10n.t('Restore from History'), displayName(path)];
+  const title = l10n.t('Restore from History');
+  const name = displayName(path);
   const flow = new SingleWrite(connectionId, services);
   const { client } = flow.session;
   const seenAcl = access && access.aversion >= stat.aversion ? access.acl : undefined;

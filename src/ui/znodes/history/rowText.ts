@@ -71,7 +71,8 @@ const ICONS: Record<ChangeKind | PastChange['type'], string> = {
 export function describeRow(row: HistoryRow, context: RowContext): RowText {
   if (row.kind === 'seen') return describeSeen(row, context);
   const { path, time, icon, verb, author, details } = summarize(row, context);
-  const [when, clock] = [describeWhen(time, context), context.describeTime(time)];
+  const when = describeWhen(time, context);
+  const clock = context.describeTime(time);
   const transition = context.showsValues && findTransition(row, context);
   return {
     label: formatPath(path),
@@ -156,7 +157,8 @@ function summarizeEntry({ entry, logged }: JournalRow, count: number | undefined
 }
 
 function describeWhen(time: number, context: RowContext): string {
-  const [age, clock] = [context.describeAge(time), context.describeTime(time)];
+  const age = context.describeAge(time);
+  const clock = context.describeTime(time);
   return age === clock ? clock : l10n.t('{0} ({1})', age, clock);
 }
 
@@ -275,7 +277,8 @@ export class RowValueReader {
 
   private async readRow(row: JournalRow, chroot: ZPath): Promise<RowValues> {
     const record = await this.undo.read(row.id);
-    const [before, after] = [record?.beforeImages[0], record?.afterImages[0]];
+    const before = record?.beforeImages[0];
+    const after = record?.afterImages[0];
     const count = record?.afterImages.length;
     if (count !== 1 || !before) return { count };
     const transition = formatTransition(chroot + before.path, before.acl, before.data, after?.data);

@@ -110,7 +110,8 @@ function phraseQuestion(
   connection: string,
 ): Pick<ChangeConfirmation, 'message' | 'action'> {
   const deletes = changes.deletes.length;
-  const [written, deleted] = [countZnodes(count - deletes), countZnodes(deletes)];
+  const written = countZnodes(count - deletes);
+  const deleted = countZnodes(deletes);
   if (deletes === 0) {
     return { message: l10n.t('Write {0} to {1}?', written, connection), action: l10n.t('Write') };
   }

@@ -77,7 +77,8 @@ export function chooseChecked(
 ): Set<ZPath> {
   const rows = new Map(previous?.differences.map((old) => [old.path, old]));
   const checked = differences.filter((difference) => {
-    const [before, now] = [rows.get(difference.path), groupOf(difference)];
+    const before = rows.get(difference.path);
+    const now = groupOf(difference);
     if (before === undefined) return defaults.includes(now);
     const isSameTarget = before.right?.stat?.mzxid === difference.right?.stat?.mzxid;
     return groupOf(before) === now && isSameTarget && previous?.checked.has(difference.path);

@@ -146,7 +146,8 @@ class SizesPage {
 }
 
 function describeProgress(top: MeasuredSubtree, total: number | undefined) {
-  const [count, data] = [formatCount(top.znodes), bytes(top.bytes, 2)];
+  const count = formatCount(top.znodes);
+  const data = bytes(top.bytes, 2);
   return {
     text:
       total === undefined

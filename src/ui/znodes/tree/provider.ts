@@ -155,7 +155,8 @@ export class ConnectionsProvider implements vscode.TreeDataProvider<TreeNode>, D
   /** Builds tooltips on demand. */
   async resolveTreeItem(item: vscode.TreeItem, node: TreeNode): Promise<vscode.TreeItem> {
     if (!isBranch(node)) return item;
-    const [{ connectionId }, path] = [node, pathOf(node)];
+    const { connectionId } = node;
+    const path = pathOf(node);
     const { buildTooltip } = await import('./tooltip');
     const rows = await this.rows.get(connectionId)?.get();
     item.tooltip = await buildTooltip(node, this.sources, {

@@ -20,7 +20,8 @@ export async function buildTooltip(
   { sessions, findings, feeds }: TreeSources,
   { detail, isPartlyChecked }: { detail: RowDetail | undefined; isPartlyChecked: boolean },
 ): Promise<string> {
-  const [{ connectionId }, path] = [node, pathOf(node)];
+  const { connectionId } = node;
+  const path = pathOf(node);
   const session = sessions.get(connectionId);
   const stat = session?.model.peekStat(path);
   const owner =

@@ -3,6 +3,7 @@
  * with an independent oracle. `test/README.md` says how to choose the rounds. Each is saved in
  * `test/output/campaign/rounds/`, so batches add up to one summary.
  */
+
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -40,7 +41,11 @@ const MID_CHECK = { checkMs: 50_000, calmMs: 5_000, faultMs: 20_000 };
 const RECORDED = [4, 5, 16, 19, 28, 43];
 
 const VARIANTS: readonly ConfigLines[] = [
-  ...[{}, {}, {}, { 'digest.enabled': false }, { leaderServes: 'no' }],
+  {},
+  {},
+  {},
+  { 'digest.enabled': false },
+  { leaderServes: 'no' },
   { localSessionsEnabled: true, localSessionsUpgradingEnabled: true },
 ];
 

@@ -1,4 +1,5 @@
 /** Causes 17 incidents, and checks each without and with the servers' logs. */
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

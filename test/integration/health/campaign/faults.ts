@@ -75,10 +75,14 @@ export const startTls = (trustStore: string, days: number) => async (lab: Lab) =
   await openssl('pkcs12 -export -in ca.pem -inkey key.pem -passout pass:secret -out key.p12');
   await lab.startThree((n): Setup => ({
     settings: {
-      ...{ secureClientPort: 2281, secureClientPortAddress: lab.host(n), 'ssl.clientAuth': 'none' },
+      secureClientPort: 2281,
+      secureClientPortAddress: lab.host(n),
+      'ssl.clientAuth': 'none',
       serverCnxnFactory: 'org.apache.zookeeper.server.NettyServerCnxnFactory',
-      ...{ 'ssl.keyStore.location': join(cwd, 'key.p12'), 'ssl.keyStore.password': 'secret' },
-      ...{ 'ssl.trustStore.location': join(cwd, trustStore), 'ssl.trustStore.password': 'secret' },
+      'ssl.keyStore.location': join(cwd, 'key.p12'),
+      'ssl.keyStore.password': 'secret',
+      'ssl.trustStore.location': join(cwd, trustStore),
+      'ssl.trustStore.password': 'secret',
     },
   }));
 };

@@ -126,14 +126,21 @@ export class Lab {
     const install = await ensureZooKeeper(setup.version);
     const command = [
       ...(setup.wrapper ?? []),
-      ...['env', `LD_PRELOAD=${await ensureFirewall()} ${await ensureSlowFsync()}`],
-      ...[`FIREWALL_FILE=${this.file(n, 'blocked')}`, `SLOW_FSYNC_FILE=${this.file(n, 'fsync')}`],
-      ...[install.javaPath, ...QUICK_JVM, `-Xmx${setup.heap ?? '256m'}`],
+      'env',
+      `LD_PRELOAD=${await ensureFirewall()} ${await ensureSlowFsync()}`,
+      `FIREWALL_FILE=${this.file(n, 'blocked')}`,
+      `SLOW_FSYNC_FILE=${this.file(n, 'fsync')}`,
+      install.javaPath,
+      ...QUICK_JVM,
+      `-Xmx${setup.heap ?? '256m'}`,
       ...(setup.version ? [] : [await classArchive(install)]),
-      ...['-Djava.net.preferIPv4Stack=true', `-Djdk.net.hosts.file=${this.folder}/hosts`],
+      '-Djava.net.preferIPv4Stack=true',
+      `-Djdk.net.hosts.file=${this.folder}/hosts`,
       ...SERVER_LOGGING,
-      ...['-cp', install.classPathJars.join(delimiter)],
-      ...['org.apache.zookeeper.server.quorum.QuorumPeerMain', this.file(n, 'zoo.cfg')],
+      '-cp',
+      install.classPathJars.join(delimiter),
+      'org.apache.zookeeper.server.quorum.QuorumPeerMain',
+      this.file(n, 'zoo.cfg'),
     ];
     const logFile = this.log(n);
     this.processes.set(n, await startGuarded({ command, logFile, directory: this.folder }));
@@ -149,10 +156,17 @@ export class Lab {
       return [`server.${id}`, `${host}:2888:3888${client}`];
     });
     return {
-      ...{ tickTime: 500, initLimit: 20, syncLimit: 10, maxSessionTimeout: 40_000 },
-      ...{ dataDir: this.file(n, 'data'), preAllocSize: 64, 'autopurge.purgeInterval': 1 },
-      ...{ clientPort: 2181, clientPortAddress: this.host(n) },
-      ...{ '4lw.commands.whitelist': '*', 'admin.enableServer': false },
+      tickTime: 500,
+      initLimit: 20,
+      syncLimit: 10,
+      maxSessionTimeout: 40_000,
+      dataDir: this.file(n, 'data'),
+      preAllocSize: 64,
+      'autopurge.purgeInterval': 1,
+      clientPort: 2181,
+      clientPortAddress: this.host(n),
+      '4lw.commands.whitelist': '*',
+      'admin.enableServer': false,
       'fastleader.maxNotificationInterval': 1_000,
       ...Object.fromEntries(lines),
       ...this.settings,
@@ -262,10 +276,15 @@ export class Lab {
     const file = join(this.folder, `haproxy${id}.cfg`);
     const failover = ['retries 3', 'option redispatch 1', 'default-server check'];
     const lines = [
-      ...['global', 'maxconn 200', 'defaults', 'mode tcp'],
+      'global',
+      'maxconn 200',
+      'defaults',
+      'mode tcp',
       ...(ns.length > 1 ? failover : ['retries 0']),
       ...['connect 2s', 'client 60s', 'server 60s'].map((limit) => `timeout ${limit}`),
-      ...['listen zk', `bind ${this.addresses([id])}`, 'balance roundrobin'],
+      'listen zk',
+      `bind ${this.addresses([id])}`,
+      'balance roundrobin',
       ...ns.map((n) => `server zk${n} ${this.addresses([n])}`),
     ];
     await writeFile(file, `${lines.join('\n')}\n`);

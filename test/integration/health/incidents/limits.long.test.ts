@@ -23,10 +23,8 @@ describe('maxClientCnxns', () => {
     });
     await openSessions(follower.connectString, 6);
     await openSessions(other.connectString, 6);
-    const [withAdmin, without] = [
-      await watch(leader.connectString, { adminPort: follower.adminPort }),
-      await watch(leader.connectString),
-    ];
+    const withAdmin = await watch(leader.connectString, { adminPort: follower.adminPort });
+    const without = await watch(leader.connectString);
     const warning = await without.waitFor('connection-limit', 'warning');
     expect(warning.title).toBe('127.0.0.1 has more connections than one server accepts');
     without.record('connection-excess');

@@ -1,8 +1,8 @@
+// Most of these tests read the source, so that they also cover advice that no recording triggers.
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { splitManual, withManual } from '../../../../src/domain/applications/common/manuals';
-
-// Most of these tests read the source, so that they also cover advice that no recording triggers.
 
 const DOMAIN = new URL('../../../../src/domain/', import.meta.url);
 const LONG_TESTS = new URL('../../../integration/applications/', import.meta.url);

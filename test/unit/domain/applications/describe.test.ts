@@ -77,11 +77,9 @@ describe('describeZnode', () => {
   it("tells a semaphore's holders from its waiter, who has the internal lock", async () => {
     const name = (kind: string, number: number): string =>
       `_c_${number}1b2c3d4-0e4f-4a6b-8c7d-9e0f1a2b3c4d-${kind}-000000000${number}`;
-    const [held, lock, pending] = [
-      `/s/leases/${name('lease', 1)}`,
-      `/s/locks/${name('lock', 2)}`,
-      `/s/leases/${name('lease', 3)}`,
-    ];
+    const held = `/s/leases/${name('lease', 1)}`;
+    const lock = `/s/locks/${name('lock', 2)}`;
+    const pending = `/s/leases/${name('lease', 3)}`;
     const tree = hadoopTree()
       .put(held, '', { session: 1 })
       .put(lock, '', { session: 2, age: 360 })

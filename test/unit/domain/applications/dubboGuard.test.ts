@@ -72,7 +72,8 @@ it.each([
 });
 
 it('guards an empty providers folder only while it has consumers', async () => {
-  const [providers, consumers] = ['/dubbo/shop.Orders/providers', '/dubbo/shop.Orders/consumers'];
+  const providers = '/dubbo/shop.Orders/providers';
+  const consumers = '/dubbo/shop.Orders/consumers';
   const tree = new Map([...without(await load(), providers), [providers, '']]);
   expect(await summarize(tree, remove(tree, providers))).toContain('stop seeing new providers');
   expect(await summarize(without(tree, consumers), remove(tree, providers))).toBe('');

@@ -81,7 +81,8 @@ describe.each([
   ['HBase', hbaseValues, 'master'],
   ['Patroni', patroniTree, 'leader'],
 ] as const)('the state of %s', (application, build, subpath) => {
-  const [tree, path] = [build('/x'), `/x/${subpath}`];
+  const tree = build('/x');
+  const path = `/x/${subpath}`;
 
   it('is guarded against ACL changes', async () => {
     expect(await summarize(tree, [{ kind: 'setAcl', path }])).toMatch(

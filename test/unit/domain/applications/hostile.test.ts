@@ -157,7 +157,11 @@ describe('quoting', () => {
       const ascii = Array.from({ length: 127 }, (_, i) => String.fromCharCode(i + 1));
       const values = [
         ...ascii.flatMap((character) => [`a${character}b`, `${character}b`]),
-        ...['events --host=127.0.0.9', '{a..c}', '$(echo x)', '`echo x`', '/bi[n]'],
+        'events --host=127.0.0.9',
+        '{a..c}',
+        '$(echo x)',
+        '`echo x`',
+        '/bi[n]',
       ];
       const toUrl = (name: string) => shellUrl('http://host:1/solr', { name });
       const pastes = values

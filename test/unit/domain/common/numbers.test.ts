@@ -80,10 +80,13 @@ describe('formatCount', () => {
 it('rounds values for charts and shows them in full for tables', () => {
   expect([measuredText(36_188, '1'), fullText(36_188, '1')]).toEqual(['36,200', '36,188']);
   expect([measuredText(7_300_123, 'B'), fullText(7_300_123, 'B')]).toEqual([
-    ...['6.96 MiB', '7,300,123 B'],
+    '6.96 MiB',
+    '7,300,123 B',
   ]);
   expect([measuredText(0, 's'), fullText(0.0021, 's'), fullText(1.25, '1')]).toEqual([
-    ...['< 1 ms', '2.1 ms', '1.25'],
+    '< 1 ms',
+    '2.1 ms',
+    '1.25',
   ]);
 });
 

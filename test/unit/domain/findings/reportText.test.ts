@@ -59,7 +59,9 @@ describe('reports as text', () => {
   it.each([false, true])('names an unreadable znode once (essential: %s)', (isEssential) => {
     const unread = (reason: string, path: string): NotChecked => ({
       ...gap('Znodes'),
-      ...{ setting: undefined, reason, paths: [path as ZPath] },
+      setting: undefined,
+      reason,
+      paths: [path as ZPath],
     });
     const text = formatSummary(
       'prod',

@@ -1,3 +1,6 @@
+// Both sides of each threshold of the server rules; treeRules.test.ts has those of the tree rules.
+// The numbers are spelled out, because a test that imported them would pass with any value.
+
 import { expect, it } from 'vitest';
 import { DAY_MS } from '../../../../src/domain/common/time';
 import type { Finding } from '../../../../src/domain/findings/finding';
@@ -17,9 +20,6 @@ import {
   type Script,
 } from '../health/rules/observations';
 import { clientsOn, observeClients } from '../operations/balance/surveys';
-
-// Both sides of each threshold of the server rules; treeRules.test.ts has those of the tree rules.
-// The numbers are spelled out, because a test that imported them would pass with any value.
 
 const severityOf = ([first]: readonly object[]) =>
   (first as Partial<Finding> | undefined)?.severity ?? 'none';

@@ -54,8 +54,10 @@ describe('reads that servers do not count', () => {
 
   it('are added to those that another server counts', () => {
     const counts = (index: number) => ({
-      ...{ cnt_readlatency: 1200 * index, sum_readlatency: 0 },
-      ...{ cnt_updatelatency: 200 * index, sum_updatelatency: 0 },
+      cnt_readlatency: 1200 * index,
+      sum_readlatency: 0,
+      cnt_updatelatency: 200 * index,
+      sum_updatelatency: 0,
     });
     const mixed = observeThree(6, (index, id) => terse(index, id, id === 1 ? counts(index) : {}));
     expect(measureUsage(mixed).reads).toBe(1800);

@@ -24,7 +24,10 @@ describe('ring files', () => {
     const text = writeRingFile(RING) ?? '';
     expect(readRingFile(text)).toEqual({ choices: RING, problems: [] });
     expect(Object.keys(JSON.parse(text) as object)).toEqual([
-      ...['members', 'preset', 'keys', 'whatIf'],
+      'members',
+      'preset',
+      'keys',
+      'whatIf',
     ]);
   });
 
@@ -32,9 +35,7 @@ describe('ring files', () => {
     const before =
       '{"$schema":"x","preset":"modulo","note":[1],"replicas":3,"members":{"file":"a"}}';
     const after = JSON.parse(writeRingFile(RING, before) ?? '') as object;
-    expect(Object.keys(after)).toEqual([
-      ...['$schema', 'preset', 'note', 'members', 'keys', 'whatIf'],
-    ]);
+    expect(Object.keys(after)).toEqual(['$schema', 'preset', 'note', 'members', 'keys', 'whatIf']);
     expect(after).toMatchObject({ $schema: 'x', note: [1], preset: 'jump' });
   });
 
@@ -82,7 +83,8 @@ describe('computeMinimalEdit', () => {
     const text = fc.string({ unit: 'grapheme', maxLength: 30 });
     fc.assert(
       fc.property(text, text, text, (head, middle, other) => {
-        const [before, after] = [head + middle + head, head + other + head];
+        const before = head + middle + head;
+        const after = head + other + head;
         const edit = computeMinimalEdit(before, after);
         const made = edit
           ? before.slice(0, edit.start) + edit.text + before.slice(edit.end)

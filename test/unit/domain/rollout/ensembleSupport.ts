@@ -1,11 +1,11 @@
+// A model of ZooKeeper's elections and quorums that shares no code with the planner. It follows
+// FastLeaderElection, Leader and QuorumPeer.processReconfig.
+
 import type {
   RolloutServer,
   RolloutState,
   RolloutMembership,
 } from '../../../../src/domain/rollout/state';
-
-// A model of ZooKeeper's elections and quorums that shares no code with the planner. It follows
-// FastLeaderElection, Leader and QuorumPeer.processReconfig.
 
 /** A server list as one character per ID from 1: `v` is a voter, `o` an observer, `-` neither. */
 export type List = string;
@@ -69,7 +69,8 @@ export const ensembleOf = (
   leader,
   servers: list.split('').map((role, at) => {
     const isUp = role !== '-';
-    const [id, isStale] = [at + 1, stale.includes(at + 1)];
+    const id = at + 1;
+    const isStale = stale.includes(at + 1);
     return {
       id,
       list: isUp ? list : '',

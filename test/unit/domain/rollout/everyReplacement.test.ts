@@ -1,3 +1,5 @@
+// Like everyState.test.ts, for a dead server whose ID passes to an empty host.
+
 import { describe, expect, it } from 'vitest';
 import { nextStep } from '../../../../src/domain/rollout/nextStep';
 import type { RolloutGoal, RolloutState, RolloutStep } from '../../../../src/domain/rollout/state';
@@ -14,8 +16,6 @@ import {
   toList,
   toMembership,
 } from './ensembleSupport';
-
-// Like everyState.test.ts, for a dead server whose ID passes to an empty host.
 
 interface Run {
   readonly ensemble: Ensemble;

@@ -1,10 +1,10 @@
+// `everyState.test.ts` proves that the planner is safe. These examples show each of its decisions.
+
 import { describe, expect, it } from 'vitest';
 import { canElect, canJoin } from '../../../../src/domain/rollout/election';
 import { nextStep } from '../../../../src/domain/rollout/nextStep';
 import type { RolloutGoal } from '../../../../src/domain/rollout/state';
 import { parseState, toList, toMembership } from './ensembleSupport';
-
-// `everyState.test.ts` proves that the planner is safe. These examples show each of its decisions.
 
 /** A situation, its state (see `parseState`), the goal, and how the planner's answer begins. */
 type Case = [name: string, state: string, goal: string, expected: string];

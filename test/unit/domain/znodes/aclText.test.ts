@@ -83,7 +83,8 @@ describe('ACL parsing and formatting', () => {
   });
 
   it('compares ACLs regardless of entry order', () => {
-    const [a, b] = [parseAcl('world:anyone:r,ip:::1:d'), parseAcl('ip:::1:d,world:anyone:r')];
+    const a = parseAcl('world:anyone:r,ip:::1:d');
+    const b = parseAcl('ip:::1:d,world:anyone:r');
     expect(sameAcl(a as AclEntry[], b as AclEntry[])).toBe(true);
     expect(sameAcl(a as AclEntry[], (b as AclEntry[]).slice(1))).toBe(false);
   });

@@ -62,7 +62,8 @@ describe('KeyPlacer', () => {
       const placer = new KeyPlacer();
       placer.setKeys(listOf(PATTERN));
       const summary = placer.place(input(preset, preset));
-      const [before, after] = [place(preset, five), place(preset, four)];
+      const before = place(preset, five);
+      const after = place(preset, four);
       const rows = [0, 1, 3, 4];
       const owners = texts.map((text) => before.ownerOf(encodeUtf8(text)));
       const later = texts.map((text) => rows[after.ownerOf(encodeUtf8(text))]);
@@ -85,7 +86,8 @@ describe('KeyPlacer', () => {
     const placement = { preset: 'nginx-hash', servers: down, options: {}, rows: [0, 1, 2, 3, 4] };
     placer.place({ ...input('nginx-hash', 'jump'), placement });
     const { rows } = placer.rows(ALL);
-    const [before, after] = [place('nginx-hash', down), place('jump', four)];
+    const before = place('nginx-hash', down);
+    const after = place('jump', four);
     texts.forEach((text, i) => {
       expect(rows[i]?.owner).toBe(before.ownerOf(encodeUtf8(text)));
       const later = [0, 1, 3, 4][after.ownerOf(encodeUtf8(text))];

@@ -1,4 +1,5 @@
 /** Measures the SVG shapes of the ring, and compares them with the table and the key's answer. */
+
 import fc from 'fast-check';
 import { type ComponentChildren, toChildArray } from 'preact';
 import { describe, expect, it } from 'vitest';
@@ -48,7 +49,8 @@ function readSectors(drawn: ComponentChildren) {
       .split('Z')
       .slice(0, -1)
       .map((sector) => {
-        const [start, end] = [/M(.+?),([-\d.]+)/.exec(sector), /L(.+?),([-\d.]+)/.exec(sector)];
+        const start = /M(.+?),([-\d.]+)/.exec(sector);
+        const end = /L(.+?),([-\d.]+)/.exec(sector);
         const from = turnOf(start?.[1], start?.[2]);
         const length = end ? (turnOf(end[1], end[2]) - from + 1) % 1 : 1;
         return { from, length, color: style?.['--color'] };
@@ -100,7 +102,8 @@ function checkDots(snapshot: RingSnapshot, result: RingResult, pattern: string) 
   for (const { text, owner, movesTo = owner } of rows) {
     if (movesTo < 0) continue;
     const dot = layout.dots.find(({ key }) => key.text === text) ?? expect.unreachable(text);
-    const [color, turn] = [colorDot(dot.key, story, false), turnOf(dot.x, dot.y)];
+    const color = colorDot(dot.key, story, false);
+    const turn = turnOf(dot.x, dot.y);
     if (result.after) expect(color !== undefined).toBe(movesTo !== owner);
     if (!result.after || (color && table.isColored))
       expect(color).toBe(story.parts.byIndex[movesTo]?.color);
@@ -135,7 +138,8 @@ function checkPicture(
     drained: change === 'drain' ? addresses.slice(1, 2) : [],
     added: change === 'add' ? ['10.9.9.9:11211'] : [],
   };
-  const [members, assignment] = [toListedMembers(pool), assign(preset, addresses)];
+  const members = toListedMembers(pool);
+  const assignment = assign(preset, addresses);
   const input = { members, preset: preset.id, options: {}, assignment, whatIf };
   const staying = members.filter((_, i) => i !== 1);
   const rest = {

@@ -100,7 +100,8 @@ describe('ring chart', () => {
 
   it("marks exactly the removed server's arcs, with their new owners", () => {
     const snapshot = snapshotFor({ whatIf: { removed: [first], added: [] } });
-    const [{ owned }, { moved }] = [arcsOf(snapshotFor({})), arcsOf(snapshot)];
+    const { owned } = arcsOf(snapshotFor({}));
+    const { moved } = arcsOf(snapshot);
     const removed = snapshot.servers.findIndex(({ address }) => address === first);
     const lost = owned.filter(({ owner }) => owner === removed);
     expect(lengthOf(moved)).toBeCloseTo(lengthOf(lost), 9);

@@ -47,7 +47,8 @@ it('filters by the address of an instance', () => {
   const data = Buffer.from(
     '{"name":"api","id":"u","address":"10.0.1.11","port":80,"serviceType":"DYNAMIC","registrationTimeUTC":1}',
   );
-  const [path, value] = ['/services/api/u', { data, acl: OPEN_ACL }];
+  const path = '/services/api/u';
+  const value = { data, acl: OPEN_ACL };
   for (const event of [
     { change: { type: 'create', path, ...value } },
     { change: { type: 'delete', path }, before: value },

@@ -44,7 +44,8 @@ describe('sessions', () => {
   });
 
   it('expires an idle session and deletes its ephemeral znodes', () => {
-    const [kept, lost] = [db.sessions.open(10_000, now), db.sessions.open(10_000, now)];
+    const kept = db.sessions.open(10_000, now);
+    const lost = db.sessions.open(10_000, now);
     add('/kept', 'ephemeral', kept.id);
     add('/lost', 'ephemeral', lost.id);
     expect(later(9_999)).toEqual([]);

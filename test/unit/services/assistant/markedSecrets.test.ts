@@ -2,6 +2,7 @@
  * Plants marked secrets, calls the assistant's tools, and looks for the markers in the answers.
  * The sandbox serves the trees, because a real server can't be given their ages and counters.
  */
+
 import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -235,7 +236,8 @@ describe('a check masks the names', () => {
 
   it('in a forecast', async () => {
     const client = await serve(new MemoryTree().put(`${TOP}/${'n'.repeat(1_000)}`));
-    const [observations, now] = [observeThree(1), Date.now()];
+    const observations = observeThree(1);
+    const now = Date.now();
     const limits = assessLimits({ observations, tree: await checkTree({ client }) }, now)
       .filter(({ name }) => name === 'childList')
       .map((limit) => ({ ...limit, reached: { ...limit.reached, earliest: now } }));

@@ -1,4 +1,5 @@
 /** Trees with marked secrets, one for each rule that reads znodes. */
+
 import { hadoopTree, hbaseTree, treeAt } from '../../domain/applications/hadoopTrees';
 import { copyTree, loadTree } from '../../domain/applications/incidents';
 import { MemoryTree } from '../../domain/applications/memoryTree';

@@ -420,8 +420,10 @@ describe('a settings change', () => {
 describe('add', () => {
   const digest: Answer[] = [
     moreOptions('zk9'),
-    ...[...pick('Name'), ...enter('Größe EU')],
-    ...[...pick('Authentication', 'Digest user and password'), ...enter('bob', 'pw')],
+    ...pick('Name'),
+    ...enter('Größe EU'),
+    ...pick('Authentication', 'Digest user and password'),
+    ...enter('bob', 'pw'),
     SAVE,
     'yes',
   ];

@@ -165,7 +165,8 @@ describe('clientOptions', () => {
     });
     const digest = clientOptions({ ...profile, auth: 'digest' }, { logins }, {});
     expect(digest.credentials?.map(({ auth }) => Buffer.from(auth).toString())).toEqual([
-      ...['bob:p:w', 'eve:x'],
+      'bob:p:w',
+      'eve:x',
     ]);
     expect(digest.sasl).toBeUndefined();
   });

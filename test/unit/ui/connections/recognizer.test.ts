@@ -29,7 +29,8 @@ async function startEnsemble(znodes: number) {
 /** A window with *prod*, which has been opened once, and *local*, a forwarded port. */
 async function openWindow(flags: object, prodZnodes: number, ...answers: Answer[]) {
   // A server accepts a reconnecting client only if it has seen more transactions.
-  const [prod, dev] = [await startEnsemble(prodZnodes), await startEnsemble(0)];
+  const prod = await startEnsemble(prodZnodes);
+  const dev = await startEnsemble(0);
   const tunnel = await startProxy(dev);
   let user: unknown = [
     { id: 'prod', connectString: prod.connectString, ...flags },

@@ -14,7 +14,8 @@ import { check } from '../../domain/health/rules/claims/ensembles';
 import { clientsOn, observeClients, sampleFor } from '../../domain/operations/balance/surveys';
 import { silent } from '../../domain/operations/rollout/servers';
 
-const [leader, follower] = [answered('s1', 'leader'), answered('s2', 'follower')];
+const leader = answered('s1', 'leader');
+const follower = answered('s2', 'follower');
 
 it.each([
   ['3 of 3: survives 1 failure', [leader, follower, answered('s3', 'follower')]],

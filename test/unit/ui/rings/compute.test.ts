@@ -99,7 +99,8 @@ describe('computeRing', () => {
     const { servers, afterView } = ringOf({ removed: ['10.0.0.2:11211'], added: [] });
     expect(afterView?.error).toBe(0);
     expect(afterView?.moved).toBeCloseTo(servers[1]?.share ?? 0, 12);
-    const [before, after] = [placementOf(MEMBERS), placementOf(MEMBERS.filter((_, i) => i !== 1))];
+    const before = placementOf(MEMBERS);
+    const after = placementOf(MEMBERS.filter((_, i) => i !== 1));
     const keys = Array.from({ length: 20_000 }, (_, i) => encodeUtf8(`${i * 7919}`));
     const moved = keys.filter((key) => before.answerOf(key) !== after.answerOf(key)).length;
     expect(afterView?.moved).toBeCloseTo(moved / keys.length, 1);

@@ -83,7 +83,8 @@ function assign({ assignment }: Preset, servers: readonly Server[]): Assignment 
 }
 
 function ringOf(preset: Preset, servers: readonly Server[], whatIf: WhatIf): RingResult {
-  const [members, assignment] = [toListedMembers(servers), assign(preset, servers)];
+  const members = toListedMembers(servers);
+  const assignment = assign(preset, servers);
   return ok(computeRing({ members, preset: preset.id, options: {}, assignment, whatIf }));
 }
 
@@ -167,7 +168,8 @@ describe.each(HASHING)('$id', (preset) => {
       const keys = Array.from({ length: 25 }, (_, i) => sampleKey(now.keyKind, first + i));
       // On many rings, these hash exactly to a point.
       if (now.keyKind === 'text') keys.push(...servers.map(({ address }) => `${address}-0`));
-      const [owners, laterOwners] = [await zkwPlace(now, keys), await zkwPlace(after, keys)];
+      const owners = await zkwPlace(now, keys);
+      const laterOwners = await zkwPlace(after, keys);
       const addressAt = (mark: StripMark | undefined) => ring.servers[mark?.server ?? -1]?.address;
       keys.forEach((typed, i) => {
         const strip = computeKeyTrace(1, { typed }, ring).typed?.neighborhood;

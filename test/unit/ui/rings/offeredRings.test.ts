@@ -1,4 +1,5 @@
 /** Every znode that offers a ring must draw one, with no choice but that of a topic or service. */
+
 import { describe, expect, it, vi } from 'vitest';
 import { hasRing, isRingPath } from '../../../../src/domain/rings/discovery/detect';
 import {
@@ -125,7 +126,8 @@ it('draws every ring that the applications’ trees offer', async () => {
 it('searches past a long queue, without walking it or reading its values', async () => {
   const queue = Array.from({ length: 1000 }, (_, i) => [`/a/item-${i}`, 'secret'] as const);
   const client = await clientWith({ ...Object.fromEntries(queue), '/z/pool/a:1': '' });
-  const [stats, values] = [vi.spyOn(client, 'exists'), vi.spyOn(client, 'getData')];
+  const stats = vi.spyOn(client, 'exists');
+  const values = vi.spyOn(client, 'getData');
   expect(await searchRings(ROOT, createTree(sessionOf(client)))).toMatchObject([
     { path: '/z/pool' },
   ]);

@@ -1,4 +1,5 @@
 /** From znodes, as each application writes them, to the owner that the page names for a key. */
+
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';

@@ -17,7 +17,8 @@ let installation: ZkwInstallation;
 beforeEach(async () => {
   // Node.js reports real paths, and the temporary folder of macOS is behind a link.
   root = await mkdtemp(join(await realpath(tmpdir()), "zkw Ann's $HOME 张三-"));
-  const [node, program] = [join(root, 'Code Helper'), join(root, '0.1.0.js')];
+  const node = join(root, 'Code Helper');
+  const program = join(root, '0.1.0.js');
   await symlink(process.execPath, node);
   await writeFile(program, REPORT);
   installation = { folder: join(root, 'zkw'), node, program, appRoot: root, isWindows: false };

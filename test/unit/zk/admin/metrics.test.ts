@@ -1,9 +1,9 @@
+/** Output from real servers: 3.4.14, 3.6.1 on Windows, 3.8.0, 3.9.2 and ClickHouse Keeper. */
+
 import { describe, expect, it } from 'vitest';
 import { parseCons } from '../../../../src/services/health/monitor/clients';
 import { parseMntr, parseSrvr, readMonitor } from '../../../../src/zk/admin/metrics';
 import { parseProperties } from '../../../../src/zk/admin/serverConfiguration';
-
-/** Output from real servers: 3.4.14, 3.6.1 on Windows, 3.8.0, 3.9.2 and ClickHouse Keeper. */
 
 const SRVR_34 = `Zookeeper version: 3.4.14-4c25d480e66aadd371de8bd2fd8da255ac140bcf, built on 03/06/2019 16:18 GMT
 Latency min/avg/max: 0/2/1650

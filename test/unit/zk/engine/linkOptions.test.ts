@@ -25,7 +25,8 @@ describe('zkw connection security options', () => {
     const options = parseLinkOptions({}, env);
     if (isProblems(options)) throw new Error(joinMessages(options));
     expect(options.credentials?.map(({ auth }) => Buffer.from(auth).toString())).toEqual([
-      ...['bob:p:w', 'eve: x '],
+      'bob:p:w',
+      'eve: x ',
     ]);
     expect(options.sasl).toEqual({ mechanism: 'DIGEST-MD5', username: 'max', password: 'a:b' });
   });

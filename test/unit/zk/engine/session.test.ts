@@ -61,7 +61,8 @@ describe('SessionIdentity', () => {
 
 describe('reconnect backoff and host selection', () => {
   test('starts with no delay, waits briefly within a round, and doubles with jitter between rounds', () => {
-    const [low, high] = [() => 0, () => 0.999];
+    const low = () => 0;
+    const high = () => 0.999;
     expect(backoffMs(0, 3, Infinity, high)).toBe(0);
     expect(backoffMs(1, 3, Infinity, high)).toBeLessThan(100);
     expect(backoffMs(3, 3, Infinity, low)).toBe(125);
@@ -166,7 +167,8 @@ describe('Heartbeat', () => {
   afterEach(() => vi.useRealTimers());
 
   test('keeps pinging while only receiving events', () => {
-    const [ping, onSilent] = [vi.fn(() => beat.sent()), vi.fn()];
+    const ping = vi.fn(() => beat.sent());
+    const onSilent = vi.fn();
     const beat: Heartbeat = new Heartbeat(3_000, ping, onSilent);
     for (let i = 0; i < 100; i++) {
       vi.advanceTimersByTime(100);

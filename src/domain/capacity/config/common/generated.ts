@@ -1,10 +1,10 @@
+// How a later write tells our text from the user's. A wholly generated file ends with its hash, and
+// a file that is merged by key has a comment with the hashes of the values that the plan wrote.
+
 import { encodeUtf8 } from '../../../common/textCoding';
 import { md5Word } from '../../../rings/placement/hashes/md5';
 import type { ConfigFile } from './file';
 import { REASON } from './text';
-
-// How a later write tells our text from the user's. A wholly generated file ends with its hash, and
-// a file that is merged by key has a comment with the hashes of the values that the plan wrote.
 
 /** Returns eight hex digits that change with the text. */
 export function hashOf(text: string): string {

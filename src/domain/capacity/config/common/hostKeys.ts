@@ -1,9 +1,9 @@
+// Machine-specific keys, which an existing `zoo.cfg` may already set.
+
 import type { PlanFacts } from '../../report/plan';
 import { type PlannedServer, PORTS } from './servers';
 import { cfgNumber, cfgValue, type ZooCfg } from './zooCfgParse';
 import { type ConfigKey, LISTEN_KEY } from './zooKeys';
-
-// Machine-specific keys, which an existing `zoo.cfg` may already set.
 
 /** Default folders, used unless an existing file sets others. */
 export const DATA_DIR = '/var/lib/zookeeper/data';

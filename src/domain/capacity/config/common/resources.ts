@@ -1,9 +1,9 @@
+// What one server takes of the plan's machine.
+
 import { bytes, GIB, MIB, short } from '../../../common/numbers';
 import { allocatableCores, containerMemory } from '../../ensemble/allocatable';
 import type { PlanFacts } from '../../report/plan';
 import { heapMiB, neededMiB } from './facts';
-
-// What one server takes of the plan's machine.
 
 /** Assumed: the collector and the compiler use this many cores on average. */
 const JVM_CORES = 0.5;

@@ -120,7 +120,8 @@ export function addPlanHosts(
   const like = known.values().next().value?.line ?? (hasTls ? secured : DEFAULT_LINE);
   const taken = new Set([...all.values()].map(({ line }) => line.host));
   const unused = named.filter(({ id, host }) => !known.has(id) && !taken.has(host));
-  const [planned, present] = [computed.shape.shape, countRoles(known)];
+  const planned = computed.shape.shape;
+  const present = countRoles(known);
   const roles = (role: ServerRole, count: number): ServerRole[] =>
     Array.from({ length: count }, () => role);
   const added = [

@@ -91,7 +91,8 @@ function toPosition(
   offset: number,
   line: number,
 ): { readonly line: number; readonly column: number } {
-  let [before, at] = [0, 0];
+  let before = 0;
+  let at = 0;
   for (const { text } of parts.slice(0, -1)) {
     if (before + text.length >= offset) break;
     before += text.length;

@@ -127,7 +127,8 @@ function outstandingReason(facts: PlanFacts): string {
   const { shape, load } = facts.computed.sizedFor;
   const missed = missedGoal(facts, 'limit.outstanding');
   const needed = missed && outstandingForAll(missed.value, shape.shape.voters);
-  const [rate, write] = [short(shape.reads + load.writes), ms(shape.write.total)];
+  const rate = short(shape.reads + load.writes);
+  const write = ms(shape.write.total);
   return needed === undefined
     ? l10n.t('across all servers; {0} operations/s, a write takes {1}', rate, write)
     : l10n.t(

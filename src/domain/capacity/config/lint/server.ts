@@ -161,7 +161,8 @@ const TICK_LIMITS = { initLimit: 10, syncLimit: 5, connectToLearnerMasterLimit: 
 function lintTickLimits(cfg: ZooCfg): LintFinding[] {
   const tick = cfgNumber(cfg, 'tickTime') ?? DEFAULT_TICK;
   return Object.entries(TICK_LIMITS).flatMap(([key, usual]) => {
-    const [entry, ticks = 0] = [cfg.values.get(key), cfgNumber(cfg, key)];
+    const entry = cfg.values.get(key);
+    const ticks = cfgNumber(cfg, key) ?? 0;
     const minutes = Math.round((ticks * tick) / 60_000);
     if (entry === undefined || ticks < 1000 || minutes < 30) return [];
     const message = l10n.t(

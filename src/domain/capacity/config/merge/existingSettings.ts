@@ -1,11 +1,11 @@
+// A zoo.cfg with a dataDir may be in use, by clients and monitoring that the plan doesn't describe.
+
 import * as l10n from '../../../../base/l10n';
 import { commaList } from '../../../common/joinText';
 import { oneLine } from '../common/text';
 import type { WriteNote } from '../common/writeResult';
 import { cfgNumber, cfgValue, type ZooCfg } from '../common/zooCfgParse';
 import { ADMIN_KEYS, type ConfigKey, defaultValue, WHITELIST_KEY } from '../common/zooKeys';
-
-// A zoo.cfg with a dataDir may be in use, by clients and monitoring that the plan doesn't describe.
 
 const PATH = 'zoo.cfg';
 /** ZooKeeper's defaults for keys that a plan always writes. */
@@ -19,8 +19,12 @@ const CLIENT_LIMITS = ['maxClientCnxns', 'maxSessionTimeout'];
 const RETENTION = ['autopurge.snapRetainCount', 'autopurge.purgeInterval'];
 /** Limits that a plan may lower, but not silently. */
 const LIMITS = [
-  ...['initLimit', 'syncLimit', 'globalOutstandingLimit'],
-  ...['snapCount', 'preAllocSize', 'commitLogCount'],
+  'initLimit',
+  'syncLimit',
+  'globalOutstandingLimit',
+  'snapCount',
+  'preAllocSize',
+  'commitLogCount',
 ];
 /** Keys whose kept values the plan is evaluated with. */
 const EVALUATED = ['tickTime', 'minSessionTimeout', ...CLIENT_LIMITS, ...RETENTION, ...LIMITS];

@@ -36,7 +36,9 @@ export function mergeKeys(
 ): string | undefined {
   if (now.length > MAX_CFG_LENGTH) return undefined;
   const { entries, values } = parseZooCfg(now);
-  const [before, after, edits] = [readRecord(now), readRecord(text), findOwnValues(now)];
+  const before = readRecord(now);
+  const after = readRecord(text);
+  const edits = findOwnValues(now);
   const isWanted = (key: string): boolean => {
     if (edits.has(key) && after?.has(key)) return false;
     const other = yields[key];

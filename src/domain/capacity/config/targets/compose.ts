@@ -124,7 +124,9 @@ function stepText(path: string, { before, voters, planned }: VoterStep): string 
     voters === planned
       ? l10n.t(
           '{0} goes from {1} to {2} voters: apply it only after the file with {1} has been applied and all servers are in sync.',
-          ...[path, before, voters],
+          path,
+          before,
+          voters,
         )
       : l10n.t(
           '{0} has {1} voters as a step toward {2}, since changing two at once could elect two leaders: apply it, wait until all servers are in sync, then write the files again.',

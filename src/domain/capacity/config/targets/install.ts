@@ -1,3 +1,6 @@
+// Markdown instructions for a first installation: where to put the files, how to start the servers,
+// and how to verify them.
+
 import { bytes, MIB } from '../../../common/numbers';
 import { hostText } from '../../../common/serverLine';
 import { isIpAddress } from '../../../znodes/connection/address';
@@ -19,9 +22,6 @@ import { requiresZones } from './kubernetesStatefulSet';
 import { containerPorts } from './ports';
 import { fromRoot, installUnit, listDataFolders } from './systemd';
 import { CONF_DIR } from './zooCfg';
-
-// Markdown instructions for a first installation: where to put the files, how to start the servers,
-// and how to verify them.
 
 export const INSTALL_HEADING = '# Install on each server';
 

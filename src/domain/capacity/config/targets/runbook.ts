@@ -91,7 +91,8 @@ export function runbook(
 ): string[] {
   const after = new Map(planned.map((server) => [server.id, server]));
   const servers: KnownServers = new Map([...before, ...after]);
-  const [from, to] = [membershipOf(before), membershipOf(after)];
+  const from = membershipOf(before);
+  const to = membershipOf(after);
   const stages = listStages(from, to);
   const size = (list: RolloutMembership): string =>
     `${pluralize(voterIds(list).length, 'voter')} and ${pluralize(list.length - voterIds(list).length, 'observer')}`;

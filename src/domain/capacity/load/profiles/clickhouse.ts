@@ -11,7 +11,9 @@ const PARTS_PER_INSERT = 1.3;
 const CLEANUP_SECONDS = 30;
 /** `ReplicatedMergeTreeCleanupThread` sends a `multi` once it has over 4 × `MULTI_BATCH_SIZE`. */
 const CLEANUP_BATCH = 401;
-const [NAME_BYTES, PATH_BYTES, DATA_BYTES] = [46, 90, 50];
+const NAME_BYTES = 46;
+const PATH_BYTES = 90;
+const DATA_BYTES = 50;
 
 export const clickhouse = profile({
   title: 'ClickHouse',

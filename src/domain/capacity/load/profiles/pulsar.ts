@@ -8,10 +8,13 @@ import { documented, estimated, measured, profile } from './profile';
  * hours.
  */
 const LEDGER_ENTRIES = 50_000;
-const [SHORTEST, LONGEST] = [600, 14_400];
+const SHORTEST = 600;
+const LONGEST = 14_400;
 /** The default of `metadataStoreBatchingMaxSizeKb`. A broker sends each batch as one `multi`. */
 const BATCH_BYTES = 128 * 1024;
-const [NAME_BYTES, PATH_BYTES, DATA_BYTES] = [100, 120, 200];
+const NAME_BYTES = 100;
+const PATH_BYTES = 120;
+const DATA_BYTES = 200;
 
 export const pulsar = profile({
   title: 'Pulsar',

@@ -156,7 +156,8 @@ function describeCounts(
 ): RuleFinding {
   const counts = [...differing, reference].map((server) => {
     const { znodesAtZxid = 0, zxid = 0n } = sampleOf(server) ?? {};
-    const [name, count] = [nameServers([server]), formatCount(znodesAtZxid)];
+    const name = nameServers([server]);
+    const count = formatCount(znodesAtZxid);
     return capitalize(l10n.t('{0} has {1} znodes at zxid {2}.', name, count, formatZxid(zxid)));
   });
   return {

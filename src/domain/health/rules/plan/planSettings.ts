@@ -275,7 +275,8 @@ function judgeGoals(observations: PlanObservations): RuleOutcome[] {
       return findGaps(observations, title, (member) =>
         metricObstacle(member, ({ totals }) => totals[counter]),
       );
-    const [measured, goal] = [valueText(used, unit), valueText(bound, unit)];
+    const measured = valueText(used, unit);
+    const goal = valueText(bound, unit);
     if (load.seconds < LATENCY_SECONDS) {
       const reason = l10n.t(
         '{0} exceeds the goal, but judging that takes a minute of watching.',

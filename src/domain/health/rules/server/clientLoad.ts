@@ -24,7 +24,9 @@ const computeNoise = (counts: readonly number[]): number =>
  * 1 / 7 / 0. Health reports this only if there are enough clients for it to matter.
  */
 export function isUneven(counts: readonly number[]): boolean {
-  const [min, max, mean] = [Math.min(...counts), Math.max(...counts), sum(counts) / counts.length];
+  const min = Math.min(...counts);
+  const max = Math.max(...counts);
+  const mean = sum(counts) / counts.length;
   const upper = Math.max(UNBALANCED.above * mean, mean + computeNoise(counts));
   return max - min > 1 && (min < UNBALANCED.below * mean || max > upper);
 }

@@ -157,7 +157,8 @@ export function membersChanged(observations: ServerObservations): RuleResult {
     configuredMembers(a).filter(({ id }) => !configuredMembers(b).some((other) => other.id === id));
   const changes = complete.flatMap((after, index) => {
     const before = complete[index - 1] ?? after;
-    const [added, removed] = [without(after, before), without(before, after)];
+    const added = without(after, before);
+    const removed = without(before, after);
     return added.length + removed.length > 0 ? [{ after, added, removed }] : [];
   });
   const change = changes.at(-1);

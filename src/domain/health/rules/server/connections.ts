@@ -161,7 +161,8 @@ function describeHangUps(
   busiest: BusiestHost | undefined,
 ): RuleFinding | undefined {
   const samples = recentSamples(observations);
-  const [before, now] = [samples.at(-2), samples.at(-1)];
+  const before = samples.at(-2);
+  const now = samples.at(-1);
   // Unless another server or our own session shows that it runs, it may be down behind a tunnel.
   if (!now || !hasContact(now)) return undefined;
   // A server also hangs up for a moment when it changes its role.

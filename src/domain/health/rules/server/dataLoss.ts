@@ -25,7 +25,8 @@ export function dataVanished(observations: ServerObservations): RuleOutcome[] {
     );
   }
   const { loss } = baseline;
-  const [before, after] = [formatCount(baseline.znodes), formatCount(loss.znodes)];
+  const before = formatCount(baseline.znodes);
+  const after = formatCount(loss.znodes);
   const outsiders = currentMembers(observations).filter(isOutsider);
   const backUp = l10n.t(
     'Back up the data folder of {0} first, and do not empty it: it may hold the only copy.',

@@ -143,7 +143,6 @@ export const measureWithoutScans = (
   measureRecentActivity({ ...observations, samples: findUndisturbedSamples(observations) });
 
 /** An election, detected from a series of samples (oldest first). */
-
 export interface Election {
   /** When the leader was first seen, in milliseconds since the Unix epoch. */
   readonly at: number;

@@ -116,7 +116,8 @@ function findSilences(samples: readonly EnsembleSample[], member: MemberSample):
     const isSameRole = before && after && breakBetween(before, after) === undefined;
     const isBack = sign === 'status' || sign === 'idle';
     if (isSameRole === true || (isBack && run.length > 1)) endRun(sample.at, 'silent');
-    [before, run] = [after, []];
+    before = after;
+    run = [];
   }
   if (run.length > 1) endRun(samples.at(-1)?.at ?? 0, 'ongoing');
   return pauses;

@@ -304,7 +304,8 @@ export function leaderElected(observations: ServerObservations): RuleResult {
   const leader = election && memberAt(sample, election.leader);
   if (!leader || roleOf(leader) !== 'leader') return [];
   const since = lastResponseBefore(samples, election.at);
-  const [name, time] = [nameServers([leader]), formatEventTime(since, election.at, sample.at)];
+  const name = nameServers([leader]);
+  const time = formatEventTime(since, election.at, sample.at);
   const shortTitle = l10n.t('New leader at {0}', time);
   return {
     severity: 'info',

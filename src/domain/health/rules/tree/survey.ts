@@ -99,7 +99,8 @@ export class TreeSurveyor {
   }
 
   private addChildren(path: ZPath, stat: ZnodeStat, names: readonly string[]): void {
-    let [bytes, sequential] = [LIST_HEADER_BYTES, 0];
+    let bytes = LIST_HEADER_BYTES;
+    let sequential = 0;
     for (const name of names) {
       bytes += LENGTH_BYTES + utf8Length(name);
       if (parseSequence(name) !== undefined) sequential++;

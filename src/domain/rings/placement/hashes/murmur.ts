@@ -1,8 +1,8 @@
-import { rotate, wordAt } from './words';
-
 /**
  * MurmurHash2 (32-bit) and MurmurHash3 x86_32, with the seeds used by Kafka and memcached clients.
  */
+
+import { rotate, wordAt } from './words';
 
 /** The last 1 to 3 bytes as a little-endian number. */
 function tail(bytes: Uint8Array, at: number, length: number): number {

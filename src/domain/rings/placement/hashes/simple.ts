@@ -1,8 +1,8 @@
-import { rotate, signed } from './words';
-
 /**
  * Short hash functions. Where a C original uses `char`, bytes are signed, as on x86.
  */
+
+import { rotate, signed } from './words';
 
 /** Jenkins' one-at-a-time over signed bytes (twemproxy nc_one_at_a_time.c, libhashkit). */
 export function oneAtATime(bytes: Uint8Array, length: number): number {

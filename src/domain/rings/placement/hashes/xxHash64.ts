@@ -44,7 +44,8 @@ export function xxHash64(bytes: Uint8Array, length: number, seed: number, out: L
   }
   add(hi(h), lo(h), 0, length, h);
   for (; at + 8 <= length; at += 8) {
-    const [upper, lower] = [wordAt(bytes, at + 4), wordAt(bytes, at)];
+    const upper = wordAt(bytes, at + 4);
+    const lower = wordAt(bytes, at);
     v1.fill(0);
     round(v1, upper, lower);
     xorInto(h, hi(v1), lo(v1));
@@ -90,7 +91,8 @@ function stripes(bytes: Uint8Array, length: number, seed: number): number {
     add(hi(h), lo(h), hi(t), lo(t), h);
   }
   for (const v of lanes) {
-    const [upper, lower] = [hi(v), lo(v)];
+    const upper = hi(v);
+    const lower = lo(v);
     v.fill(0);
     round(v, upper, lower);
     xorInto(h, hi(v), lo(v));

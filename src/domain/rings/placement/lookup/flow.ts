@@ -45,7 +45,8 @@ const SPACE = 2 ** 32;
 function ringFlow(before: HashRing, after: HashRing): Flow | undefined {
   if (before.bits !== after.bits || before.range !== after.range) return undefined;
   return (add) => {
-    const [a, b] = [before.ends, after.ends];
+    const a = before.ends;
+    const b = after.ends;
     // Positions are exclusive arc ends, as doubles scaled to at most 2^32.
     const limit = a.lo === undefined ? before.range : SPACE;
     const position = (ends: Points, i: number): number => {
@@ -59,7 +60,8 @@ function ringFlow(before: HashRing, after: HashRing): Flow | undefined {
     };
     let previous = 0;
     for (let i = 0, j = 0; previous < limit;) {
-      const [endA, endB] = [position(a, i), position(b, j)];
+      const endA = position(a, i);
+      const endB = position(b, j);
       const end = Math.min(endA, endB);
       if (end > previous) add(ownerAt(a, i), ownerAt(b, j), (end - previous) / limit);
       previous = end;
@@ -75,7 +77,8 @@ function ringFlow(before: HashRing, after: HashRing): Flow | undefined {
 const MAX_ENUMERATED_HASHES = 2 ** 20;
 
 function tableFlow(before: LookupTable, after: LookupTable): Flow | undefined {
-  const [a, b] = [before.cells, after.cells];
+  const a = before.cells;
+  const b = after.cells;
   if (before.range <= MAX_ENUMERATED_HASHES) {
     return (add) => {
       for (let hash = 0; hash < before.range; hash++) {
@@ -119,8 +122,10 @@ function countOwners(cells: Int32Array, from: number, step: number): Map<number,
  * bucket.
  */
 function jumpFlow(before: Jump, after: Jump): Flow | undefined {
-  const [a, b] = [before.members, after.members];
-  const [few, many] = [Math.min(a.length, b.length), Math.max(a.length, b.length)];
+  const a = before.members;
+  const b = after.members;
+  const few = Math.min(a.length, b.length);
+  const many = Math.max(a.length, b.length);
   if (few * (many - few) > MAX_PAIRS) return undefined;
   return (add) => {
     for (let bucket = 0; bucket < few; bucket++) add(a[bucket] ?? -1, b[bucket] ?? -1, 1 / many);

@@ -5,8 +5,14 @@ import { isRequest, isRequestWithQuery, parseUrlKey, toRequestUri } from '../url
 import { createParameterRules } from '../urlParameter';
 import type { PlacementRules } from './rules';
 
-const [SLASH, QUESTION_MARK, DOT] = [47, 63, 46];
-const [COMMA, QUOTE, BACKSLASH, SPACE, TAB] = [44, 34, 92, 32, 9];
+const SLASH = 47;
+const QUESTION_MARK = 63;
+const DOT = 46;
+const COMMA = 44;
+const QUOTE = 34;
+const BACKSLASH = 92;
+const SPACE = 32;
+const TAB = 9;
 
 /** The key of a `balance` algorithm, and which bytes of it are hashed. */
 type BalanceKey = Pick<
@@ -100,8 +106,10 @@ function parseValue(balance: string): BalanceKey | undefined {
 function createUriCutter(words: readonly string[]): BalanceKey {
   const limit = (name: string): number =>
     words.includes(name) ? Number(words[words.lastIndexOf(name) + 1]) : Infinity;
-  const [maxLength, maxSlashes] = [limit('len'), limit('depth')];
-  const [isWhole, isPathOnly] = [words.includes('whole'), words.includes('path-only')];
+  const maxLength = limit('len');
+  const maxSlashes = limit('depth');
+  const isWhole = words.includes('whole');
+  const isPathOnly = words.includes('path-only');
   const part = (key: Uint8Array): Uint8Array => {
     const uri = isPathOnly ? cutPath(toRequestUri(key)) : toSentUri(key);
     let end = 0;

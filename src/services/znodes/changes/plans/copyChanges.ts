@@ -259,11 +259,9 @@ class CopyRun {
     for (const [index, znode] of batch.entries()) {
       const { path, czxid, version, aversion } = znode;
       const at = rebasePath(path, source, target);
-      const [create, update, there] = [
-        this.creates.get(at),
-        this.updates.get(at),
-        existing.get(at),
-      ];
+      const create = this.creates.get(at);
+      const update = this.updates.get(at);
+      const there = existing.get(at);
       if (!create && !update && !there?.isEqual) continue;
       const { data, stat } = states[index] ?? {};
       // A copy only reads its source, so it takes the current value, unless a verdict depends on
@@ -301,12 +299,11 @@ class CopyRun {
     const levels = groupByDepth(this.changes.deletes);
     await this.forEachBatch(levels, async (batch) => {
       const copies = batch.map(({ path }) => rebasePath(path, plan.source, plan.target));
-      const [originals, there] = [
-        await readUnchanged(from, rateLimiter, batch),
-        await readZnodes(client, rateLimiter, copies),
-      ];
+      const originals = await readUnchanged(from, rateLimiter, batch);
+      const there = await readZnodes(client, rateLimiter, copies);
       const mismatch = copies.find((_, index) => {
-        const [source, copy] = [originals[index]?.data, there[index]?.data];
+        const source = originals[index]?.data;
+        const copy = there[index]?.data;
         return source && !(copy && isSameData(source, copy));
       });
       if (mismatch !== undefined) throw new UnexpectedState({ reason: 'changed', path: mismatch });

@@ -56,7 +56,8 @@ export function describeScan(counts: ScanCounts): string {
 
 /** `4 znodes in 3 levels with 44 B of data.` */
 export function describeSize({ znodes, depth, ...counts }: ScanCounts): string {
-  const [count, size] = [countZnodes(znodes), bytes(counts.bytes)];
+  const count = countZnodes(znodes);
+  const size = bytes(counts.bytes);
   return depth === 1
     ? l10n.t('{0} with {1} of data.', count, size)
     : l10n.t('{0} in {1} levels with {2} of data.', count, depth, size);

@@ -206,7 +206,8 @@ function localDriver(first: ServerLaunch): RolloutDriver {
   return {
     isDown: (id) => Promise.resolve(taskOf(id) === undefined),
     async act({ step: { action, id, label }, change }) {
-      const [folder, task] = [folderOf(id), taskOf(id)];
+      const folder = folderOf(id);
+      const task = taskOf(id);
       if (action !== 'start' && !task)
         throw new UserError(l10n.t('Server {0} was not started in this window.', label));
       if (action === 'stop') {

@@ -155,7 +155,8 @@ export async function rejectOnExit(
       ? l10n.t('{0} was stopped before the ensemble was ready.', process.title)
       : l10n.t(
           '{0} exited with code {1} before the ensemble was ready. See its terminal for details.',
-          ...[process.title, code],
+          process.title,
+          code,
         ),
   );
 }
@@ -177,7 +178,9 @@ async function waitUntilServing(
       throw new UserError(
         l10n.t(
           'Only {0} of {1} servers are serving after {2} s. See their terminals for details.',
-          ...[count, all.length, TIMEOUT_MS / 1000],
+          count,
+          all.length,
+          TIMEOUT_MS / 1000,
         ),
         { cause: error },
       );

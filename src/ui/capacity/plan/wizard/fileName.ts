@@ -47,7 +47,8 @@ export async function askFileName(wizard: PlanWizard, question: PromptHeader): P
         action: l10n.t('Replace'),
       }));
     if (!isAgreed) continue;
-    [wizard.folder, wizard.path] = [folder, path];
+    wizard.folder = folder;
+    wizard.path = path;
     return;
   }
 }

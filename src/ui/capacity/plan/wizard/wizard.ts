@@ -44,7 +44,8 @@ export async function askForPlan(context: PlanWizardContext): Promise<WizardPlan
     const [last] = wizard.uses;
     const chosen = await ui.pick({ ...header(1), ...useQuestion(USE_NAMES), active: last });
     if (chosen === last) return deployment;
-    [wizard.uses, wizard.inputs] = [[], { ensemble: wizard.inputs['ensemble'] }];
+    wizard.uses = [];
+    wizard.inputs = { ensemble: wizard.inputs['ensemble'] };
     addWorkload(wizard, chosen);
     wizard.path = await findFreePlanPath(wizard.folder, chosen === 'own' ? 'ensemble' : chosen);
     return deployment;

@@ -66,7 +66,8 @@ describe('very large config files', () => {
   });
 
   it('does not merge into a file over the length limit', () => {
-    const [file, text] = [findFile(files, 'zoo.cfg'), '#'.repeat(MAX_CFG_LENGTH)];
+    const file = findFile(files, 'zoo.cfg');
+    const text = '#'.repeat(MAX_CFG_LENGTH);
     expect(merge(text, file)).toBeDefined();
     expect(merge(`${text}#`, file)).toBeUndefined();
   });

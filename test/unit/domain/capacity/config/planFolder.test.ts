@@ -22,8 +22,20 @@ describe('the folder of a plan', () => {
   });
 
   it.each([
-    ...['../..', 'a/../../../b', '..\\..\\b', '/etc', '\\\\host\\share', 'C:/Users', '~/.ssh'],
-    ...['../.git/hooks', '.vscode', 'a/.git/../b', '../GIT~1', ' .git', '.. /a', 'a\nb'],
+    '../..',
+    'a/../../../b',
+    '..\\..\\b',
+    '/etc',
+    '\\\\host\\share',
+    'C:/Users',
+    '~/.ssh',
+    '../.git/hooks',
+    '.vscode',
+    'a/.git/../b',
+    '../GIT~1',
+    ' .git',
+    '.. /a',
+    'a\nb',
   ])('cannot be %j', (folder) => {
     expect(() => folderOf(folder)).toThrow(/is not allowed/);
   });

@@ -13,11 +13,9 @@ describe('prometheus-rules.yml', () => {
     const single = { voters: 1 };
     const textOf = (ensemble: object) =>
       findFile(generateFiles(sampleFacts('queue', ensemble)), 'prometheus-rules.yml').text;
-    const [alone, led, observed] = [
-      textOf(single),
-      textOf({ voters: 3 }),
-      textOf({ ...single, observers: 1 }),
-    ];
+    const alone = textOf(single);
+    const led = textOf({ voters: 3 });
+    const observed = textOf({ ...single, observers: 1 });
     expect(alone).not.toContain('proposal_count');
     expect(alone.match(/(?<!\/ )sum\(rate\(updatelatency_count/g)).toHaveLength(1);
     for (const text of [led, observed]) {

@@ -122,8 +122,10 @@ describe('shrinking from three servers to one', () => {
       ';[::1]:2181;10.0.0.1:2281',
       '',
       [
-        ...['clientPort=2181', 'clientPortAddress=::1'],
-        ...['secureClientPort=2281', 'secureClientPortAddress=10.0.0.1'],
+        'clientPort=2181',
+        'clientPortAddress=::1',
+        'secureClientPort=2281',
+        'secureClientPortAddress=10.0.0.1',
       ],
     ],
     [';;2281', '', ['secureClientPort=2281']],

@@ -58,7 +58,8 @@ test('the median and p99 are in order, and grow with the load', () => {
   fc.assert(
     fc.property(...cases, between(0, 0.9), (saturation, fsync, cost, utilization) => {
       const at = (share: number) => latencyOf(share * saturation, fsync, cost, share);
-      const [lower, higher] = [at(utilization), at(utilization + 0.05)];
+      const lower = at(utilization);
+      const higher = at(utilization + 0.05);
       expect(lower.median).toBeGreaterThan(fsync);
       expect(lower.p99).toBeGreaterThan(lower.median);
       expect(higher.median).toBeGreaterThan(lower.median);

@@ -76,7 +76,8 @@ describe('the Memory bar', SLOW, () => {
       property(anyDraft, sizes, constantFrom(0, 0.5), (draft, { gib, by }, growthPerYear) => {
         const barAt = (size: number) =>
           barOf(factsWith(draft, { growthPerYear, memoryBytes: size * GIB }));
-        const [less, more] = [barAt(gib), barAt(by * gib)];
+        const less = barAt(gib);
+        const more = barAt(by * gib);
         expect(more).toBeGreaterThanOrEqual(less);
         // The bar stays at 1× while today's load takes memory from the page cache.
         if (less > 1.1 && less < MAX_HEADROOM && gib <= 32) expect(more).toBeGreaterThan(less);
@@ -155,10 +156,8 @@ describe('a plan with growth', SLOW, () => {
       property(anyDraft, integer({ min: 0, max: 3 }), (draft, horizonYears) => {
         const later = inputWith(times(draft, 2 ** horizonYears));
         pre(!isProblems(evaluate(later)));
-        const [growing, grown] = [
-          factsWith(draft, { growthPerYear: 1, horizonYears }),
-          factsOf(later),
-        ];
+        const growing = factsWith(draft, { growthPerYear: 1, horizonYears });
+        const grown = factsOf(later);
         expect(sizesOf(growing)).toEqual(sizesOf(grown));
         expect(filesOf(growing)).toBe(filesOf(grown));
       }),
@@ -254,13 +253,11 @@ describe('a setting', SLOW, () => {
     const heapBytes = MIB * read(/^ZK_SERVER_HEAP=(\d+)/m);
     const { goals, sizing, shape, load } = evaluate(
       inputWith(times(draft, factor), {
-        ...{
-          growthPerYear: 0,
-          cores: cores.size,
-          diskBytes: disk.size,
-          networkBytesPerSecond: network.size,
-          heapBytes,
-        },
+        growthPerYear: 0,
+        cores: cores.size,
+        diskBytes: disk.size,
+        networkBytesPerSecond: network.size,
+        heapBytes,
         snapCount: read(/^snapCount=(\d+)/m, 100_000),
         globalOutstandingLimit: read(/^globalOutstandingLimit=(\d+)/m, 1000),
         ...(clientsPerAddress > 20 && {

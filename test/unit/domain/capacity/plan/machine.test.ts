@@ -47,8 +47,12 @@ describe('the machine', () => {
   test('passes its own check when it is entered as recommended', () => {
     const upTo = (max: number) => integer({ min: 0, max });
     const anyLoad = record({
-      ...{ sessions: upTo(20_000), readsPerSecond: upTo(100_000), writesPerSecond: upTo(4000) },
-      ...{ znodes: upTo(3e6), dataBytes: upTo(2000), watches: upTo(5e6) },
+      sessions: upTo(20_000),
+      readsPerSecond: upTo(100_000),
+      writesPerSecond: upTo(4000),
+      znodes: upTo(3e6),
+      dataBytes: upTo(2000),
+      watches: upTo(5e6),
       largestTransactionBytes: upTo(1e6),
       watchersPerWrite: integer({ min: 1, max: 10 }),
     });
@@ -188,8 +192,11 @@ describe('the headroom', () => {
     return {
       ownLoad: Object.fromEntries(larger) as object,
       ensemble: {
-        ...{ cores: cores.size, memoryBytes: memory.size, heapBytes: heap.largest },
-        ...{ diskBytes: disk.size, networkBytesPerSecond: network.size },
+        cores: cores.size,
+        memoryBytes: memory.size,
+        heapBytes: heap.largest,
+        diskBytes: disk.size,
+        networkBytesPerSecond: network.size,
       },
     };
   }

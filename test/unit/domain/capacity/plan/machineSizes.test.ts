@@ -7,21 +7,34 @@ import { GIB, MIB } from '../../../../../src/domain/common/numbers';
 
 /** The models' estimates and the plan's stated values (0 if unset). Sizes are in GiB. */
 const BASE = {
-  ...{ neededHeap: 1, recommendedHeap: 2, neededDisk: 10, recommendedDisk: 30 },
-  ...{ peakCores: 0.25, restartCores: 0, neededCores: 0.5, voters: 3, observers: 0, sessions: 0 },
-  ...{ heap: 0, memory: 0, disk: 0, cores: 0, network: 0, tls: false },
+  neededHeap: 1,
+  recommendedHeap: 2,
+  neededDisk: 10,
+  recommendedDisk: 30,
+  peakCores: 0.25,
+  restartCores: 0,
+  neededCores: 0.5,
+  voters: 3,
+  observers: 0,
+  sessions: 0,
+  heap: 0,
+  memory: 0,
+  disk: 0,
+  cores: 0,
+  network: 0,
+  tls: false,
 };
 type Case = Partial<typeof BASE>;
 
 function choose(change: Case) {
   const given = { ...BASE, ...change };
   const input = {
-    ...{
-      heapBytes: given.heap * GIB,
-      memoryBytes: given.memory * GIB,
-      diskBytes: given.disk * GIB,
-    },
-    ...{ cores: given.cores, networkBytesPerSecond: given.network, tls: given.tls },
+    heapBytes: given.heap * GIB,
+    memoryBytes: given.memory * GIB,
+    diskBytes: given.disk * GIB,
+    cores: given.cores,
+    networkBytesPerSecond: given.network,
+    tls: given.tls,
     utilizationGoal: 0.5, // so a restart may use 75%
   } as EnsembleInput;
   const shape = {

@@ -150,18 +150,23 @@ const withBestServers = (document: { readonly ensemble: object }): object => ({
   ...document,
   ensemble: {
     ...document.ensemble,
-    ...{ voters: 0, observers: 0, logDevice: 'nvme', dedicatedLogDevice: true },
+    voters: 0,
+    observers: 0,
+    logDevice: 'nvme',
+    dedicatedLogDevice: true,
     // An open core count has no limit, but a stated one is only raised to a common machine's.
     cores: 'cores' in document.ensemble ? 64 : 0,
-    ...{ memoryBytes: 0, heapBytes: 0, diskBytes: 0, networkBytesPerSecond: 125e8 },
-    ...{ diskBytesPerSecond: 5e9, maxBufferBytes: 2 ** 24 },
-    ...{
-      maxClientCnxns: 0,
-      openFiles: 1e9,
-      globalOutstandingLimit: 1e6,
-      restartGoalSeconds: 80_000,
-    },
-    ...{ writeGoalMs: 1e6 },
+    memoryBytes: 0,
+    heapBytes: 0,
+    diskBytes: 0,
+    networkBytesPerSecond: 125e8,
+    diskBytesPerSecond: 5e9,
+    maxBufferBytes: 2 ** 24,
+    maxClientCnxns: 0,
+    openFiles: 1e9,
+    globalOutstandingLimit: 1e6,
+    restartGoalSeconds: 80_000,
+    writeGoalMs: 1e6,
   },
 });
 

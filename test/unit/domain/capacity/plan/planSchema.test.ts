@@ -15,7 +15,12 @@ const schema = JSON.parse(readFileSync(file, 'utf8')) as Schema;
  * annotations. Any other keyword fails the test.
  */
 const ANNOTATIONS = [
-  ...['$schema', '$id', 'title', 'description', 'default', 'examples'],
+  '$schema',
+  '$id',
+  'title',
+  'description',
+  'default',
+  'examples',
   'defaultSnippets', // a VS Code extension to JSON Schema
 ];
 

@@ -254,7 +254,8 @@ it('gives a file system only totals until its server is entered', () => {
         pool: { preset: 'nginx-consistent', instanceTypes },
       }),
     );
-  const [without, entered] = [facts([]), facts([{ memoryBytes: 4 * GIB }])];
+  const without = facts([]);
+  const entered = facts([{ memoryBytes: 4 * GIB }]);
   expect(describeAnswer(without).headline).toMatch(
     /^Metadata: 14 GiB of memory in all\. ZooKeeper/,
   );

@@ -94,7 +94,8 @@ describe('closed networks', () => {
       fc.property(network, (net) => {
         const solution = solveExactMva(net);
         // Asymptotic bounds (Lazowska et al. §5.2): no resource can exceed 100% utilization.
-        const [largest, all] = [Math.max(...net.demands), net.demands.reduce((a, b) => a + b, 0)];
+        const largest = Math.max(...net.demands);
+        const all = net.demands.reduce((a, b) => a + b, 0);
         expect(solution.throughput).toBeLessThanOrEqual((1 + 1e-9) / largest);
         expect(solution.response).toBeGreaterThanOrEqual(
           Math.max(all, net.customers * largest - net.think) * (1 - 1e-9),

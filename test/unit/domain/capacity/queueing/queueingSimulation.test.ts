@@ -107,7 +107,9 @@ describe('approximations vs. simulations', () => {
   );
 
   it('Che’s approximation matches the hit ratio of a simulated LRU cache', () => {
-    const [items, capacity, exponent] = [2000, 200, 0.8];
+    const items = 2000;
+    const capacity = 200;
+    const exponent = 0.8;
     const random = seededRandom(5);
     const shares = Array.from({ length: items }, (_, i) => harmonic(i + 1, exponent));
     const cache = new Map<number, true>(); // in LRU order
@@ -115,7 +117,8 @@ describe('approximations vs. simulations', () => {
     const requests = 100_000;
     for (let i = -50_000; i < requests; i++) {
       const target = random() * (shares.at(-1) ?? NaN);
-      let [low, high] = [0, items - 1];
+      let low = 0;
+      let high = items - 1;
       while (low < high) {
         const middle = (low + high) >> 1;
         if ((shares[middle] ?? NaN) < target) low = middle + 1;

@@ -354,7 +354,8 @@ describe('the answer of a plan', () => {
 
   it('prints one screen, and the rest on request', () => {
     const facts = factsOf(sample('cache').input);
-    const [brief, full] = [formatPlan('T', facts), formatPlan('T', facts, { hasDetails: true })];
+    const brief = formatPlan('T', facts);
+    const full = formatPlan('T', facts, { hasDetails: true });
     expect(brief.trimEnd().split('\n').length).toBeLessThanOrEqual(50);
     expect(full.startsWith(brief)).toBe(true);
     for (const { label } of [...facts.plan.goals, ...facts.plan.results]) {

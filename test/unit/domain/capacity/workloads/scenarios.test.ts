@@ -306,7 +306,8 @@ describe('load on ZooKeeper', () => {
         pool: { hottestKeyCopies: 10, instanceTypes: [{ name: 'a', requestsPerSecond: 2000 }] },
         coordination: { clients },
       });
-    const [few, many] = [planned(fields(100)), planned(fields(300_000))];
+    const few = planned(fields(100));
+    const many = planned(fields(300_000));
     expect(valueOf(many, 'ensemble.connections')).toBe(300_003);
     expect(valueOf(few, 'ensemble.connections')).toBe(103);
     expect(valueOf(many, 'ensemble.utilization')).toBeGreaterThan(0.5); // pings alone

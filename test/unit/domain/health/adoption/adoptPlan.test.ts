@@ -40,9 +40,13 @@ function observe(conf: object = {}, writeMs = 3, connections = 0): ServerObserva
       const count = (300 * index * INTERVAL_MS) / 1000;
       return {
         values: {
-          ...{ cnt_updatelatency: count, sum_updatelatency: writeMs * count },
-          ...{ cnt_fsynctime: count, sum_fsynctime: (writeMs / 3) * count },
-          ...{ znode_count: 50_000, approximate_data_size: 2e7, watch_count: 4000 },
+          cnt_updatelatency: count,
+          sum_updatelatency: writeMs * count,
+          cnt_fsynctime: count,
+          sum_fsynctime: (writeMs / 3) * count,
+          znode_count: 50_000,
+          approximate_data_size: 2e7,
+          watch_count: 4000,
         },
         sample: { zxid: (1n << 32n) + BigInt(count) },
       };

@@ -70,7 +70,10 @@ describe('chart rows', () => {
     expect(last(rows).isPartial).toBe(true);
     expect(chartValueAt(last(rows), at('writes'), -1)).toBeGreaterThan(0);
     expect(unpackRows(packRows(rows.all)).map(({ isPartial }) => isPartial)).toEqual([
-      ...[true, false, false, true], // the first sample has no rates yet
+      true,
+      false,
+      false,
+      true, // the first sample has no rates yet
     ]);
   });
 

@@ -200,7 +200,8 @@ describe('forecastLimit', () => {
   // The method was tuned on the seeds below 30,000.
   it('passes the backtest on histories that it was not tuned on', { timeout: 300_000 }, () => {
     const count = effort(100, 1000);
-    let [covered, falseDates] = [0, 0];
+    let covered = 0;
+    let falseDates = 0;
     for (let seed = 100_000; seed < 100_000 + count; seed++) {
       const { history, limit, now, trueDate } = generateHistory(seed);
       const forecast = forecastLimit(history, limit, now);

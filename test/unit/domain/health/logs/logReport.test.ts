@@ -91,7 +91,8 @@ describe('a log alone', () => {
 
   it('counts one start for a standalone server, which reads its configuration twice', () => {
     const runs = [90, 60, 30].flatMap((ago) => [
-      ...[start(ago), `${ago} WARN No quorum defined in config, running in standalone mode`],
+      start(ago),
+      `${ago} WARN No quorum defined in config, running in standalone mode`,
       ...run(ago),
     ]);
     expect(verdictOf(explain(serverLog(...runs)))).toBe('unknown');

@@ -124,7 +124,8 @@ describe('modelEnsemble', () => {
 });
 
 it('knows that it has all members only from the configuration or a standalone server', () => {
-  const [sample, two] = [ensembleOf(answered('s1', 'leader')), { voters: 1, observers: 1 }];
+  const sample = ensembleOf(answered('s1', 'leader'));
+  const two = { voters: 1, observers: 1 };
   expect(hasAllMembers(sample)).toBe(false);
   expect(hasAllMembers({ ...sample, configured: two })).toBe(false);
   expect(hasAllMembers({ ...sample, configured: { voters: 1, observers: 0 } })).toBe(true);

@@ -7,11 +7,9 @@ const counting = (followers: number) => [
   answered('s1', 'leader', { values: { synced_followers: followers } }),
   answered('s3', 'follower'),
 ];
-const [closed, hung, hangsUp] = [
-  failingWith('s2', 'closedPort'),
-  failingWith('s2', 'timeout'),
-  failingWith('s2', 'hangUp'),
-];
+const closed = failingWith('s2', 'closedPort');
+const hung = failingWith('s2', 'timeout');
+const hangsUp = failingWith('s2', 'hangUp');
 
 it.each<[string, string, MemberSample, MemberSample[]]>([
   ['serving', 'follows', answered('s2', 'follower'), counting(2)],

@@ -225,10 +225,8 @@ describe('ensembleWindow', () => {
   it('does not report an epoch change when the highest visible epoch decreases', () => {
     const follower = answered('s2', 'follower', { sample: at(0, zxid(1n, 9n)) });
     const leader = answered('s1', 'leader', { sample: at(0, zxid(2n, 0n)) });
-    const [all, some] = [
-      ensembleAt(0, leader, follower),
-      ensembleAt(5, unreachable('s1'), follower),
-    ];
+    const all = ensembleAt(0, leader, follower);
+    const some = ensembleAt(5, unreachable('s1'), follower);
     expect(ensembleWindow(all, some).epochChanged).toBe(false);
     expect(ensembleWindow(some, all).epochChanged).toBe(true);
   });

@@ -20,8 +20,10 @@ export const observeWrites = (countersAt: (index: number) => Counters) =>
       proposal,
     } = countersAt(index);
     const values: Record<string, number | undefined> = {
-      ...{ cnt_updatelatency: 0, sum_updatelatency: 0 },
-      ...{ cnt_node_changed_watch_count: fired, sum_node_changed_watch_count: fired },
+      cnt_updatelatency: 0,
+      sum_updatelatency: 0,
+      cnt_node_changed_watch_count: fired,
+      sum_node_changed_watch_count: fired,
       cnt_sync_processor_batch_size: transactions,
       sum_sync_processor_batch_size: transactions,
       cnt_app_write_per_namespace: operations,

@@ -20,17 +20,28 @@ export type Script = (
 ) => MemberSample | { values?: Values; role?: Role; sample?: Partial<ServerSample> } | undefined;
 
 const IDLE: Values = {
-  ...{
-    outstanding_requests: 0,
-    num_alive_connections: 30,
-    global_sessions: 90,
-    packets_received: 0,
-  },
-  ...{ znode_count: 5, watch_count: 0, approximate_data_size: 100 },
-  ...{ cnt_readlatency: 0, sum_readlatency: 0, cnt_updatelatency: 0, sum_updatelatency: 0 },
-  ...{ cnt_fsynctime: 10, sum_fsynctime: 20, stale_sessions_expired: 0, connection_rejected: 0 },
-  ...{ cnt_jvm_pause_time_ms: 9, sum_jvm_pause_time_ms: 9, max_jvm_pause_time_ms: 1 },
-  ...{ digest_mismatches_count: 0, snap_count: 0, diff_count: 0, throttled_ops: 0 },
+  outstanding_requests: 0,
+  num_alive_connections: 30,
+  global_sessions: 90,
+  packets_received: 0,
+  znode_count: 5,
+  watch_count: 0,
+  approximate_data_size: 100,
+  cnt_readlatency: 0,
+  sum_readlatency: 0,
+  cnt_updatelatency: 0,
+  sum_updatelatency: 0,
+  cnt_fsynctime: 10,
+  sum_fsynctime: 20,
+  stale_sessions_expired: 0,
+  connection_rejected: 0,
+  cnt_jvm_pause_time_ms: 9,
+  sum_jvm_pause_time_ms: 9,
+  max_jvm_pause_time_ms: 1,
+  digest_mismatches_count: 0,
+  snap_count: 0,
+  diff_count: 0,
+  throttled_ops: 0,
 };
 
 export function detailsWith(conf: object = {}, more: Partial<ServerDetails> = {}): ServerDetails {

@@ -25,8 +25,10 @@ const writing =
     const count = (perSecond * index * INTERVAL_MS) / 1000;
     return {
       values: {
-        ...{ cnt_updatelatency: count, sum_updatelatency: ms * count },
-        ...{ cnt_fsynctime: count, sum_fsynctime: fsyncMs * count },
+        cnt_updatelatency: count,
+        sum_updatelatency: ms * count,
+        cnt_fsynctime: count,
+        sum_fsynctime: fsyncMs * count,
       },
       sample: { zxid: (1n << 32n) + BigInt(count) },
     };

@@ -340,8 +340,15 @@ describe('config-differs', () => {
   it('blames the minority, and ignores IDs, paths, ports and secrets', () => {
     const observations = observeThree(1, undefined, (id) =>
       detailsWith({
-        ...{ serverId: id, clientPort: id, dataDir: id, dataDirSize: id, 'server.1': id },
-        ...{ server_id: id, tcp_port: id, log_storage_path: id, keyStorePassword: id },
+        serverId: id,
+        clientPort: id,
+        dataDir: id,
+        dataDirSize: id,
+        'server.1': id,
+        server_id: id,
+        tcp_port: id,
+        log_storage_path: id,
+        keyStorePassword: id,
         tickTime: id === 2 ? 500 : 2_000,
       }),
     );

@@ -7,8 +7,17 @@ import type { ZnodeStat } from '../../../../../src/domain/znodes/stat';
 
 const DAY_MS = 86_400_000;
 const EMPTY: ZnodeStat = {
-  ...{ czxid: 1n, mzxid: 1n, pzxid: 1n, ctime: 0, mtime: 0, ephemeralOwner: 0n },
-  ...{ version: 0, cversion: 0, aversion: 0, dataLength: 0, numChildren: 0 },
+  czxid: 1n,
+  mzxid: 1n,
+  pzxid: 1n,
+  ctime: 0,
+  mtime: 0,
+  ephemeralOwner: 0n,
+  version: 0,
+  cversion: 0,
+  aversion: 0,
+  dataLength: 0,
+  numChildren: 0,
 };
 
 type Znode = readonly [path: string, stat: Partial<ZnodeStat>, children?: readonly string[]];

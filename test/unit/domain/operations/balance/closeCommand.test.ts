@@ -26,20 +26,32 @@ describe('buildCloseCommand', () => {
   });
 
   it.each([
-    ...[
-      '',
-      '?',
-      ':1',
-      '*:1',
-      '10.0.0.7',
-      '10.0.0.7:',
-      '10.0.0.7:*',
-      '10.0.0.7:0',
-      '10.0.0.7:65536',
-    ],
-    ...['0.0.0.0:1', '[::]:1', '[0:0:0:0:0:0:0:0]:1', '10.0.0.0/8:1', '10.0:1', '010.0.0.7:1'],
-    ...['10.0.0.7:1 or dst *', '10.0.0.7:1;reboot', '$(id):1', '`id`:1', '10.0.0.7:1\n', '-a:1'],
-    ...['[fe80::1%eth0]:1', '[::1%$(id)]:1', '[1::2::3]:1', '0:0:0:0:0:0:0:1', 'example.com:1'],
+    '',
+    '?',
+    ':1',
+    '*:1',
+    '10.0.0.7',
+    '10.0.0.7:',
+    '10.0.0.7:*',
+    '10.0.0.7:0',
+    '10.0.0.7:65536',
+    '0.0.0.0:1',
+    '[::]:1',
+    '[0:0:0:0:0:0:0:0]:1',
+    '10.0.0.0/8:1',
+    '10.0:1',
+    '010.0.0.7:1',
+    '10.0.0.7:1 or dst *',
+    '10.0.0.7:1;reboot',
+    '$(id):1',
+    '`id`:1',
+    '10.0.0.7:1\n',
+    '-a:1',
+    '[fe80::1%eth0]:1',
+    '[::1%$(id)]:1',
+    '[1::2::3]:1',
+    '0:0:0:0:0:0:0:1',
+    'example.com:1',
   ])('rejects the client %j', (client) => {
     expect(buildCloseCommand(SERVER, client)).toBeUndefined();
   });
@@ -70,7 +82,12 @@ describe('command prefixes', () => {
   it('are split at spaces outside quotes, and name the host', () => {
     const prefix = parsePrefix(`ssh -i "/my keys/id" ops@{host} sudo`);
     expect(isProblems(prefix) || applyPrefix(prefix.words, 'zk-1.example.com', ['ss'])).toEqual([
-      ...['ssh', '-i', '/my keys/id', 'ops@zk-1.example.com', 'sudo', 'ss'],
+      'ssh',
+      '-i',
+      '/my keys/id',
+      'ops@zk-1.example.com',
+      'sudo',
+      'ss',
     ]);
   });
 

@@ -70,10 +70,8 @@ export function observeClients(
   after = before,
   values: Values = {},
 ) {
-  const [first, last] = [
-    sampleFor(size, before, values),
-    { ...sampleFor(size, after, values), at: 10_000 },
-  ];
+  const first = sampleFor(size, before, values);
+  const last = { ...sampleFor(size, after, values), at: 10_000 };
   return {
     samples: [first, last, last],
     details: detailsFor(last, after),

@@ -165,8 +165,10 @@ describe('a step has happened', () => {
     const model = modelOf(...(first ? [first] : []), server(2), server(3));
     return hasHappened({ step, at: 0, sessionId: 1n << 56n, epoch: 1, ...evidence }, model, status);
   };
-  const [wasDown, isCarriedOut] = [true, true];
-  const [elected, started] = [{ epoch: 0 }, { sessionId: undefined }];
+  const wasDown = true;
+  const isCarriedOut = true;
+  const elected = { epoch: 0 };
+  const started = { sessionId: undefined };
 
   it.each<[string, boolean, MemberSample | undefined, Status, Partial<PendingAction>]>([
     ['the same process answers', false, server(1), 'synced', { wasDown, isCarriedOut }],

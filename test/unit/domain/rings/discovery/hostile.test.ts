@@ -103,7 +103,8 @@ describe('malformed registrations', () => {
   });
 
   it('reports a duplicate address, with the child name truncated and escaped', () => {
-    const [long, evil] = ['x'.repeat(5_000), 'a\u202eb'];
+    const long = 'x'.repeat(5_000);
+    const evil = 'a\u202eb';
     const children = [child(long, '10.0.0.1:80'), child(evil, '10.0.0.1:80')];
     const { members, problems } = parseMembers('json', inputOf('/nodes', children));
     expect(members.map((member) => member.child)).toEqual([evil]);

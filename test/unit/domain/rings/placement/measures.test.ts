@@ -90,7 +90,8 @@ describe('movement', () => {
   });
 
   it('names the servers that gain and lose, both ways, under jump hash', () => {
-    const [one, two] = [place('jump', addresses('a:1')), place('jump', addresses('a:1', 'b:1'))];
+    const one = place('jump', addresses('a:1'));
+    const two = place('jump', addresses('a:1', 'b:1'));
     expect(groupMovementByServer(one, two, computeMovement(one, two))).toMatchObject([
       { name: 'a:1', gains: 0, loses: 0.5 },
       { name: 'b:1', gains: 0.5, loses: 0 },

@@ -4,7 +4,6 @@ import { createPlacement } from '../../../../../src/domain/rings/placement/creat
 import type { Options, Server } from '../../../../../src/domain/rings/placement/types';
 
 /** Servers for large rings, which have long unchanged runs between added or removed points. */
-
 const list = (from: number, to: number): Server[] =>
   Array.from({ length: to - from }, (_, i) => ({
     address: `10.0.${(from + i) >> 8}.${from + i}:1`,

@@ -110,7 +110,8 @@ describe('named servers that get other addresses', () => {
   });
 
   it.each(['twemproxy-ketama', 'haproxy-consistent'])('%s tells equal names apart', (preset) => {
-    const [before, after] = [place(preset, at(1, 2)), place(preset, at(1, 7))];
+    const before = place(preset, at(1, 2));
+    const after = place(preset, at(1, 7));
     const movement = explainMovement(before, after);
     expect(movement.causes.map(({ text }) => text)).toEqual(['all from s2 (10.0.0.2:80)']);
     expect(movement.needless).toBeUndefined();

@@ -6,7 +6,8 @@ import { addresses, place } from './place';
 
 describe('unnecessary key movement', () => {
   const of = (preset: string, before: readonly Server[], after: readonly Server[]) => {
-    const [from, to] = [place(preset, before), place(preset, after)];
+    const from = place(preset, before);
+    const to = place(preset, after);
     const { moved } = computeMovement(from, to);
     return { moved, needless: findNeedlessMovement(from, to, moved) };
   };

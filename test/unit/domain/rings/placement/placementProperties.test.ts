@@ -92,7 +92,8 @@ describe('placement properties', () => {
         const gone = pick % list.length;
         const before = place(preset, list, options);
         const after = ok(before.withServers(list.filter((_, i) => i !== gone)));
-        const [old, now] = [ownerAddresses(before), ownerAddresses(after)];
+        const old = ownerAddresses(before);
+        const now = ownerAddresses(after);
         const wrong = old.filter((owner, i) => owner !== list[gone]?.address && owner !== now[i]);
         expect(wrong).toEqual([]);
       }),
@@ -148,7 +149,8 @@ describe('placement properties', () => {
             (server, i) => next.findIndex(({ address: a }) => a === server.address) === i,
           );
           const distinct = unique.map(({ address: text, weight }) => ({ address: text, weight }));
-          const [before, after] = [place(preset, list, raw), place(preset, distinct, raw)];
+          const before = place(preset, list, raw);
+          const after = place(preset, distinct, raw);
           const { moved, gains, losses, error } = computeMovement(before, after);
           expect(error).toBe(0);
           const now = ownerAddresses(after);

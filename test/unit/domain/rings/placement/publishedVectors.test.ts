@@ -206,10 +206,8 @@ describe('published test vectors', () => {
   });
 
   // The affected pool sizes depend on the program's floating-point precision.
-  const [single, double] = [
-    [25, 47, 50, 55, 61, 71, 94, 100],
-    [7, 14, 28, 49, 56, 98],
-  ];
+  const single = [25, 47, 50, 55, 61, 71, 94, 100];
+  const double = [7, 14, 28, 49, 56, 98];
   it.each([
     ['twemproxy-ketama', single, double],
     ['libmemcached-ketama-weighted', single, double],

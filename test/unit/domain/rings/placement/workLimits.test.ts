@@ -1,12 +1,12 @@
+// These limits matter because ring files, plans and pool files are evaluated as soon as they are
+// opened.
+
 import { describe, expect, it } from 'vitest';
 import { readPlan } from '../../../../../src/domain/capacity/plan/document';
 import { isProblems } from '../../../../../src/domain/common/problem';
 import { createPlacement } from '../../../../../src/domain/rings/placement/createPlacement';
 import { computeMovement } from '../../../../../src/domain/rings/placement/movement';
 import type { Placement } from '../../../../../src/domain/rings/placement/placement';
-
-// These limits matter because ring files, plans and pool files are evaluated as soon as they are
-// opened.
 
 function place(preset: string, count: number): Placement {
   const servers = Array.from({ length: count }, (_, i) => ({ address: `h${i}:80` }));

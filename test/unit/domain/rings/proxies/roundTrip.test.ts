@@ -32,10 +32,8 @@ it.each<[string, Options]>([
   if (!('text' in config)) throw new Error(config[0]?.message);
   const [pool] = readPools(config.text, config.fileName);
   if (!pool || 'reason' in pool) throw new Error(pool?.reason);
-  const [before, after] = [
-    place(id, servers, options),
-    place(pool.preset, pool.servers, pool.options),
-  ];
+  const before = place(id, servers, options);
+  const after = place(pool.preset, pool.servers, pool.options);
   const keys = sampleKeys(500, before.keyKind, after.keyKind);
   // Compare addresses, because the HAProxy file adds names to unnamed servers.
   const addresses = (placement: typeof before) =>

@@ -120,7 +120,9 @@ const profile = (id: string, more: Partial<ConnectionProfile> = {}): ConnectionP
 describe('decideProtection', () => {
   const other = profile('prod', { production: true, readOnly: true });
   const known = read(10, FQDN, OLD);
-  const [same, copy, dev] = [read(20, FQDN, OLD), read(20, '', OLD), read(20, '', NEW)];
+  const same = read(20, FQDN, OLD);
+  const copy = read(20, '', OLD);
+  const dev = read(20, '', NEW);
   const own = profile('own');
   const preset = profile('own', { origin: 'workspace' });
   const direct = { isForwardable: false };
@@ -201,7 +203,8 @@ it.each<[Partial<ConnectionProfile>, boolean]>([
 describe('inherited flags', () => {
   const prod = profile('prod');
   const none = { production: undefined, readOnly: undefined, unsure: [] };
-  const [production, readOnly] = [{ production: true }, { readOnly: true }];
+  const production = { production: true };
+  const readOnly = { readOnly: true };
   const both = { production: prod, readOnly: prod };
 
   // prettier-ignore

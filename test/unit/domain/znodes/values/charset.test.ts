@@ -8,7 +8,12 @@ import {
 describe('charsets', () => {
   it('normalizes encoding names and returns undefined for unsupported encodings', () => {
     expect(['UTF8', 'Latin1', ' cp1252 ', 'sjis', 'gbk', 'utf-16'].map(normalizeCharset)).toEqual([
-      ...['utf-8', 'iso-8859-1', 'windows-1252', 'shift_jis', 'gbk', 'utf-16le'],
+      'utf-8',
+      'iso-8859-1',
+      'windows-1252',
+      'shift_jis',
+      'gbk',
+      'utf-16le',
     ]);
     expect(['utf-7', 'ebcdic', '', 'constructor'].map(normalizeCharset)).toEqual(
       Array(4).fill(undefined),

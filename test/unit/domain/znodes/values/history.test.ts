@@ -36,7 +36,8 @@ describe('ValueHistory', () => {
   });
 
   it('starts its IDs after the given last ID', () => {
-    const [earlier, now] = [new ValueHistory(), new ValueHistory(undefined, 1_000)];
+    const earlier = new ValueHistory();
+    const now = new ValueHistory(undefined, 1_000);
     for (const history of [earlier, now]) history.add('x', value('a'));
     expect(earlier.of('x')).toHaveLength(1);
     expect(now.of('x').map(({ id }) => id)).toEqual([1_001]);

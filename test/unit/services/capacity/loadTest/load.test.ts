@@ -133,7 +133,8 @@ describe('LoadGenerator', () => {
 
   it('bounds the requests in flight, counts their wait as latency, and gives up', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'performance'] });
-    let [inFlight, most] = [0, 0];
+    let inFlight = 0;
+    let most = 0;
     const { running } = generate({ reads: 400, maxInFlight: 10 }, (answer) => {
       most = Math.max(most, ++inFlight);
       setTimeout(() => {

@@ -13,7 +13,8 @@ function replay(script: Script, intervalMs = INTERVAL_MS): EnsembleSampler {
     ...one,
     at: index * intervalMs,
   }));
-  const [sampled, readings] = [new Emitter<Reading>(), [] as Reading[]];
+  const sampled = new Emitter<Reading>();
+  const readings = [] as Reading[];
   return {
     readings,
     servers: [],

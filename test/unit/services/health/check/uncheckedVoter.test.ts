@@ -22,7 +22,8 @@ const UNCHECKED = 'Servers 1, 2, 3 could not be checked through a shared address
 
 /** Replays a load balancer, which passes for server 1 until sessions have been opened there. */
 function sampleBalancer(): EnsembleSampler {
-  const [sampled, readings] = [new Emitter<Reading>(), [] as Reading[]];
+  const sampled = new Emitter<Reading>();
+  const readings = [] as Reading[];
   let isShared = false;
   return {
     readings,

@@ -58,9 +58,11 @@ describe('AdminAccess', () => {
     const target = { host: '127.0.0.1', port: 2181 };
     const known = { address: 'a:2181', target, id: 2, isVoter: true, ownPort: undefined };
     const ask = () => admin.ask(known, 'monitor', { timeoutMs: 2_000 });
-    [isStarting, refusal] = [true, 'This ZooKeeper instance is not currently serving requests'];
+    isStarting = true;
+    refusal = 'This ZooKeeper instance is not currently serving requests';
     expect(await ask()).toBeUndefined();
-    [isStarting, refusal] = [false, undefined];
+    isStarting = false;
+    refusal = undefined;
     expect(await ask()).toBeDefined();
   });
 

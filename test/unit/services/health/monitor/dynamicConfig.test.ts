@@ -103,7 +103,9 @@ describe('knownServers', () => {
 
   it('returns all members if the connect string contains one of them', () => {
     expect(addresses('127.0.0.1:23191/app', members)).toEqual([
-      ...['127.0.0.1:23191', '[2001:db8::2]:2181', 'zk3:2181'],
+      '127.0.0.1:23191',
+      '[2001:db8::2]:2181',
+      'zk3:2181',
     ]);
   });
 
@@ -125,7 +127,9 @@ describe('knownServers', () => {
 
   it("uses the connect string's port with TLS or if no client port is configured", () => {
     expect(addresses('zk3:2281', members, { isTls: true })).toEqual([
-      ...['127.0.0.1:2281', '[2001:db8::2]:2281', 'zk3:2281'],
+      '127.0.0.1:2281',
+      '[2001:db8::2]:2281',
+      'zk3:2281',
     ]);
     const old = membersOf('server.1=zk1:2888:3888\nserver.2=zk2:2888:3888\n');
     expect(addresses('zk1:2182', old)).toEqual(['zk1:2182', 'zk2:2182']);

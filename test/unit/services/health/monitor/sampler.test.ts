@@ -67,8 +67,10 @@ describe('after a member has moved to a new host, its old address', () => {
   const SECOND = `\nserver.2=127.0.0.1:5:6;${NOWHERE}`;
 
   it('is not taken for it because it was once seen there', async () => {
-    const [old, moved] = [await startServerOne(), await startServerOne()];
-    let [config, now] = ['server.1=old.test:3:4', 0];
+    const old = await startServerOne();
+    const moved = await startServerOne();
+    let config = 'server.1=old.test:3:4';
+    let now = 0;
     const subject = sampler(
       () => Promise.resolve(config + SECOND),
       () => now,
@@ -76,7 +78,8 @@ describe('after a member has moved to a new host, its old address', () => {
     );
     expect(await findOne(subject)).toBe(`127.0.0.1:${old.port}`);
     old.server.close();
-    [config, now] = [`server.1=127.0.0.1:3:4;${moved.port}`, 60_000];
+    config = `server.1=127.0.0.1:3:4;${moved.port}`;
+    now = 60_000;
     expect(await findOne(subject)).toBe(`127.0.0.1:${moved.port}`);
   });
 
@@ -167,7 +170,8 @@ describe('EnsembleSampler', () => {
       await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));
       return { server, address: `127.0.0.1:${(server.address() as AddressInfo).port}` };
     };
-    const [own, shared] = [await start({ srvr }), await start({ srvr, conf: 'serverId=1\n' })];
+    const own = await start({ srvr });
+    const shared = await start({ srvr, conf: 'serverId=1\n' });
     const config = `server.1=127.0.0.1:3:4;${own.address}\nserver.2=127.0.0.1:5:6;127.0.0.1:2\n`;
     const { sample } = await sampler(config, undefined, shared.address).sampleNow();
     expect(sample.members).toMatchObject([
@@ -199,15 +203,18 @@ describe('EnsembleSampler', () => {
   });
 
   it('uses a monotonic clock that catches up after system sleep', () => {
-    let [elapsed, timeOfDay] = [100, 1_000_000];
+    let elapsed = 100;
+    let timeOfDay = 1_000_000;
     const now = createMonotonicClock(
       () => elapsed,
       () => timeOfDay,
     );
     expect(now()).toBe(1_000_000);
-    [elapsed, timeOfDay] = [1_100, 999_000]; // wall clock set back
+    elapsed = 1_100;
+    timeOfDay = 999_000; // wall clock set back
     expect(now()).toBe(1_001_000);
-    [elapsed, timeOfDay] = [1_200, 1_003_000]; // wall clock set slightly forward
+    elapsed = 1_200;
+    timeOfDay = 1_003_000; // wall clock set slightly forward
     expect(now()).toBe(1_001_100);
     timeOfDay = 29_800_000; // the machine slept
     expect(now()).toBe(29_800_000);
@@ -220,7 +227,8 @@ describe('EnsembleSampler', () => {
     let wake = (): void => {};
     subject.onDidSample(() => wake());
     const next = (): Promise<void> => new Promise((done) => (wake = done));
-    const [first, second] = [subject.hold(), subject.hold()];
+    const first = subject.hold();
+    const second = subject.hold();
     await next();
     first.dispose();
     first.dispose();

@@ -203,7 +203,8 @@ describe('rebalance', () => {
   });
 
   it('stops after the current batch when it is canceled', async () => {
-    const [ensemble, abort] = [new SimulatedEnsemble([300, 0, 0]), new AbortController()];
+    const ensemble = new SimulatedEnsemble([300, 0, 0]);
+    const abort = new AbortController();
     ensemble.afterBatch = () => ensemble.batches.length === 2 && abort.abort();
     expect(await run(ensemble, { signal: abort.signal })).toMatchObject({
       ending: 'canceled',

@@ -122,7 +122,8 @@ describe.concurrent('the lock of a rollout', { timeout: 60_000 }, () => {
   ] as const)('refuses a second rollout, and names the holder of %s', async ([data, text], t) => {
     const { options, run, acted, holdAs } = await setUp(t);
     await holdAs(data);
-    const [preview, outcome] = [await previewRollout(options), await run()];
+    const preview = await previewRollout(options);
+    const outcome = await run();
     t.expect([preview.verdict, outcome.ending, acted]).toEqual(['unsafe', 'refused', []]);
     for (const { explanation } of [preview, outcome]) {
       t.expect(explanation[0]).toContain(text);

@@ -26,7 +26,8 @@ let peak: { requests: number; bytes: number };
 
 beforeEach(async () => {
   await race.ours.create('/t');
-  [sent, peak] = [[], { requests: 0, bytes: 0 }];
+  sent = [];
+  peak = { requests: 0, bytes: 0 };
   const { client } = race.ours;
   const send = client.transaction.bind(client);
   const open = new Set<readonly TransactionStep[]>();

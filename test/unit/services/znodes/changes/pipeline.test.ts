@@ -1,3 +1,5 @@
+// These plans are written by hand, so that each differs from an ordinary change in one respect.
+
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import type { Hazard } from '../../../../../src/domain/applications/common/hazard';
@@ -21,8 +23,6 @@ import {
 import { CreatedModes, type UndoStore } from '../../../../../src/services/znodes/undo/journal';
 import { bytes, path } from '../../../../integration/engineSupport';
 import { acl, newZnode, OPEN, PRIVATE, useSandbox } from './sandbox';
-
-// These plans are written by hand, so that each differs from an ordinary change in one respect.
 
 type Plan = Partial<ChangePlan<WriteCounts>>;
 type Target = Partial<ChangeTarget>;
@@ -130,10 +130,8 @@ describe('reviewChange', () => {
   });
 
   it('reports a certain lockout over a possible one, in either order', async () => {
-    const [certain, possible] = [
-      { acl: acl('world:anyone:rw') },
-      { acl: acl('world:anyone:rw,ip:10.0.0.0/8:a') },
-    ];
+    const certain = { acl: acl('world:anyone:rw') };
+    const possible = { acl: acl('world:anyone:rw,ip:10.0.0.0/8:a') };
     for (const plan of [updating(certain, possible), updating(possible, certain)]) {
       expect((await review(plan)).lockouts).toEqual([{ permission: 'admin', isCertain: true }]);
     }
@@ -211,7 +209,9 @@ describe('commitChange', () => {
   it('leaves an empty entry for a change that is too large, so that undo skips no change', async () => {
     Object.defineProperty(race.ours.undo, 'bytesPerChange', { value: 1 });
     expect(await commit(creating(), { created: 1, stop })).toMatchObject({
-      ...{ journalId: undefined, canUndo: false, options: { undo: undefined } },
+      journalId: undefined,
+      canUndo: false,
+      options: { undo: undefined },
       entries: [{ isComplete: true }],
     });
   });

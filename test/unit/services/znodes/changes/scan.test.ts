@@ -10,7 +10,8 @@ it('scans many roots at once, and lists them in the given order', async () => {
   await race.theirs.create(path('/r10/child'), bytes(''));
   const { client } = race.ours;
   const getAcl = client.getAcl.bind(client);
-  let [inFlight, most] = [0, 0];
+  let inFlight = 0;
+  let most = 0;
   client.getAcl = (...args) => {
     most = Math.max(most, ++inFlight);
     return getAcl(...args).finally(() => inFlight--);

@@ -139,7 +139,8 @@ test.each([
 
 test('marks only the writes that this window made', async () => {
   const { takeEvents } = await watch();
-  const [{ writer }, at] = [race.ours, path('/a')];
+  const { writer } = race.ours;
+  const at = path('/a');
   await writer.create(at, bytes(''));
   await race.write('/a');
   await expect(writer.setData(at, bytes(''), 0)).rejects.toBeInstanceOf(ZkError);

@@ -16,7 +16,8 @@ const NAMES: Record<string, string> = {
 /** Plays steps such as `+a 20 -a`: create, wait 20 ms, delete. */
 function play(steps: string, children?: readonly string[]): FeedDigest {
   const digest = new FeedDigest();
-  let [id, time] = [0, 0];
+  let id = 0;
+  let time = 0;
   const known = new KnownZnodes(100, (change) => digest.add({ ...change, id: ++id, time }));
   if (children) known.compareNames('/locks/1' as ZPath, children, Infinity);
   for (const step of steps.split(' ')) {

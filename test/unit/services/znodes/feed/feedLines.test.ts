@@ -36,7 +36,8 @@ function describe(events: readonly object[], access: ValueAccess = 'values'): st
   return groupFeedEvents(stamped).map((line) => describeFeedLine(line, feed));
 }
 
-const [HOST, OTHER] = ['10.0.0.1', '10.0.0.2'];
+const HOST = '10.0.0.1';
+const OTHER = '10.0.0.2';
 const ONE_LOCK = { type: 'locks', count: 1 };
 
 test.each<[string[], object[]]>([

@@ -24,7 +24,8 @@ function scan(known: KnownZnodes, tree: Tree, sentAt: number, path = ROOT): void
 
 /** Lists the fewest changes that explain how one znode differs. */
 function compare(before: Tree, after: Tree, path: ZPath): string[] {
-  const [old, now] = [before.get(path), after.get(path)];
+  const old = before.get(path);
+  const now = after.get(path);
   if (old?.czxid === now?.czxid) return old?.mzxid === now?.mzxid ? [] : ['dataChanged'];
   return [...(old ? ['deleted'] : []), ...(now ? ['created'] : [])];
 }

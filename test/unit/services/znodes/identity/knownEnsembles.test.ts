@@ -18,7 +18,9 @@ const createdOn = (day: number): EnsembleIdentity => ({
   time: day * DAY_MS,
 });
 
-const [original, dev, rebuilt] = [createdOn(1), createdOn(2), createdOn(3)];
+const original = createdOn(1);
+const dev = createdOn(2);
+const rebuilt = createdOn(3);
 
 /** Returns a production connection that was opened once, on `original`. */
 async function openProduction(connectString: string) {

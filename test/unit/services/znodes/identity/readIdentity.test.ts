@@ -25,7 +25,8 @@ it('finds the oldest top-level znodes from below a chroot, or only its own if AC
   const readBelowChroot = async () =>
     identifyEnsemble((await connected(`${connectString}/app/sub`)).client);
   const czxidOf = async (at: string) => ({ czxid: String((await client.exists(path(at)))?.czxid) });
-  const [oldest, own] = [await czxidOf('/z'), await czxidOf('/app')];
+  const oldest = await czxidOf('/z');
+  const own = await czxidOf('/app');
   expect(await readBelowChroot()).toMatchObject({ oldestZnodes: [oldest, own], isComplete: true });
   await client.setAcl(path('/'), acl('world:anyone:a'), -1);
   expect(await readBelowChroot()).toMatchObject({ oldestZnodes: [own], isComplete: false });
@@ -33,7 +34,8 @@ it('finds the oldest top-level znodes from below a chroot, or only its own if AC
 
 it('stops a change whose client has reconnected to another ensemble', async () => {
   // A server accepts a reconnecting client only if it has seen more transactions.
-  const [first, second] = [await start('/a'), await start('/a', '/b', '/c', '/d', '/e')];
+  const first = await start('/a');
+  const second = await start('/a', '/b', '/c', '/d', '/e');
   const tunnel = await startProxy(first);
   onTestFinished(() => tunnel.stop());
   const { client } = await connected(tunnel.connectString);

@@ -31,7 +31,10 @@ it.each([
     'zkui',
     ZKUI,
     [
-      ...['/=?', '/appconfig=?', '/appconfig/dev=?', '/appconfig/dev/app1=?'],
+      '/=?',
+      '/appconfig=?',
+      '/appconfig/dev=?',
+      '/appconfig/dev/app1=?',
       '/appconfig/dev/app1/db.url=jdbc:mysql://h:3306/x?a=1&b=2',
       '/appconfig/dev/app1/greeting=hi\nyou',
       '/appconfig/dev/app1/password=? closed',

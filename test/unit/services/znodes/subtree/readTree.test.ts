@@ -8,7 +8,8 @@ import { DEFAULT_FRAME_LIMIT } from '../../../../../src/zk/wire/frames';
 // A real server would need 2 GiB of values.
 test('survives large values that follow many small ones, and soon asks for fewer', async () => {
   const names = Array.from({ length: 12_000 }, (_, index) => String(index));
-  const [small, large] = [new Uint8Array(1), new Uint8Array(1024 * 1024)];
+  const small = new Uint8Array(1);
+  const large = new Uint8Array(1024 * 1024);
   const replies: number[] = [];
   const readMany = async (steps: readonly ReadStep[]) => {
     await new Promise(setImmediate);

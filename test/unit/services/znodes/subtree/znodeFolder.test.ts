@@ -53,16 +53,24 @@ describe('a folder export', () => {
     await write('out/null', 'now set');
     await write('out/secret/new/key', 'k');
     expect(await readSaved(at('out'))).toEqual([
-      ...[`/=null ${OPEN}`, `/locks=null ${OPEN} 8`, '/locks/a=? ephemeral'],
-      ...[`/null=now set ${OPEN}`, `/secret=s ${PRIVATE}`, '/secret/closed=? closed'],
-      ...[`/secret/new=? ${PRIVATE}`, `/secret/new/key=k ${PRIVATE}`],
+      `/=null ${OPEN}`,
+      `/locks=null ${OPEN} 8`,
+      '/locks/a=? ephemeral',
+      `/null=now set ${OPEN}`,
+      `/secret=s ${PRIVATE}`,
+      '/secret/closed=? closed',
+      `/secret/new=? ${PRIVATE}`,
+      `/secret/new/key=k ${PRIVATE}`,
     ]);
   });
 
   it('applies its manifest when a subfolder or a parent folder is imported', async () => {
     await writeFolder(at('all/out'), stream(TREE));
     expect(await readSaved(at('all/out/secret'))).toEqual([
-      ...[`/=s ${PRIVATE}`, '/closed=? closed', `/db=d ${PRIVATE}`, `/db/password=p ${PRIVATE}`],
+      `/=s ${PRIVATE}`,
+      '/closed=? closed',
+      `/db=d ${PRIVATE}`,
+      `/db/password=p ${PRIVATE}`,
     ]);
     expect(await readSaved(at('all'))).toContain(`/out/secret/db/password=p ${PRIVATE}`);
   });
@@ -107,10 +115,40 @@ describe('a folder export', () => {
   });
 
   const AWKWARD = [
-    ...['UPPER', 'upper', 'Upper', 'upper%-1', '\u00e9', 'e\u0301', '\u00c9', 'ß', 'SS', '한'],
-    ...['a', 'a\u200d', 'con', 'CON .txt', 'COM¹', 'lpt³.x', 'CONIN$', 'conout$', 'PROGRA~1'],
-    ...['_znode', '_ZNODE', 'zknode.data', '.git', '.zkw-export.json', '...', 'a.', 'a ', 'a:b'],
-    ...['%2f', '%2e%2e', 'x'.repeat(251), 'x'.repeat(252), '日'.repeat(100), 'é'.repeat(125)],
+    'UPPER',
+    'upper',
+    'Upper',
+    'upper%-1',
+    '\u00e9',
+    'e\u0301',
+    '\u00c9',
+    'ß',
+    'SS',
+    '한',
+    'a',
+    'a\u200d',
+    'con',
+    'CON .txt',
+    'COM¹',
+    'lpt³.x',
+    'CONIN$',
+    'conout$',
+    'PROGRA~1',
+    '_znode',
+    '_ZNODE',
+    'zknode.data',
+    '.git',
+    '.zkw-export.json',
+    '...',
+    'a.',
+    'a ',
+    'a:b',
+    '%2f',
+    '%2e%2e',
+    'x'.repeat(251),
+    'x'.repeat(252),
+    '日'.repeat(100),
+    'é'.repeat(125),
   ];
 
   it('round-trips any names through a case-insensitive, normalizing disk', async () => {
@@ -146,7 +184,11 @@ describe('a plain folder', () => {
     await write('in/b/zknode.data', '{"trusted":false}');
     await write('in/c/a%20b', '\ufeffexact');
     expect(await readSaved(at('in'))).toEqual([
-      ...['/=?', '/a=ours', '/b={"trusted":false}', '/c=?', '/c/a%20b=\xef\xbb\xbfexact'],
+      '/=?',
+      '/a=ours',
+      '/b={"trusted":false}',
+      '/c=?',
+      '/c/a%20b=\xef\xbb\xbfexact',
     ]);
     expect((await openTree(at('in'))).isComplete).toBe(false);
   });
@@ -160,7 +202,12 @@ describe('a plain folder', () => {
     await symlink(outside, at('in/link'));
     execFileSync('mkfifo', [at('in/pipe')]);
     expect(await readSaved(at('in'))).toEqual([
-      ...['/=?', '/.system=? closed', '/a=? closed', '/a/b=b', '/link=? closed', '/pipe=? closed'],
+      '/=?',
+      '/.system=? closed',
+      '/a=? closed',
+      '/a/b=b',
+      '/link=? closed',
+      '/pipe=? closed',
     ]);
   });
 

@@ -41,7 +41,8 @@ const serverWith = (id: string, ...members: number[]): LocalServer => ({
   port: 21_810 + Number(id),
   dataDirs: ['data'],
   members: members.map((memberId) => {
-    const [quorumPort, electionPort] = [22_880 + memberId, 23_880 + memberId];
+    const quorumPort = 22_880 + memberId;
+    const electionPort = 23_880 + memberId;
     const line = { host: '127.0.0.1', quorumPort, electionPort, role: 'participant' as const };
     return { id: memberId, line };
   }),

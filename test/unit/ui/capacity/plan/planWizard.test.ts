@@ -108,9 +108,11 @@ describe('the plan wizard', () => {
       ...set('uses.cache.setsPerSecond', '30/min'),
       ...set('uses.cache.items', '2.5M'),
       ...set('uses.cache.itemBytes', '1.5 kB'),
-      ...[rowOf('pool.preset'), { pick: 'nginx hash … consistent' }],
+      rowOf('pool.preset'),
+      { pick: 'nginx hash … consistent' },
       ...set('ensemble.zones', '5'),
-      ...[FILE, { type: 'plans/shop' }],
+      FILE,
+      { type: 'plans/shop' },
       CREATE,
     ];
     const { document, result } = await runPlan({ use: 'cache', answers });

@@ -38,7 +38,8 @@ async function completeRollout(outcome: Partial<RolloutOutcome> = {}, isResize =
   const resume = vi.fn(() => Promise.resolve());
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const [ui, rollouts] = [new ScriptedUser('no'), new Rollouts()];
+  const ui = new ScriptedUser('no');
+  const rollouts = new Rollouts();
   const run = new RolloutRun(
     { ui, log: silentLogger, rollouts, connections: { find() {} } as never },
     {

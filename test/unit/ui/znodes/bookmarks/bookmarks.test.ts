@@ -35,7 +35,11 @@ function setup(raw: unknown) {
 describe('stored bookmarks', () => {
   it('are parsed, skipping invalid and duplicate entries', () => {
     const raw = [
-      ...[null, 'x', { connectionId: 'a' }, { connectionId: 'a', path: 'x' }, { path: '/a' }],
+      null,
+      'x',
+      { connectionId: 'a' },
+      { connectionId: 'a', path: 'x' },
+      { path: '/a' },
       { connectionId: 'a', path: '/x', label: ' My\u202e label\n' },
       { connectionId: 'a', path: '/x' },
       { connectionId: 'b', path: '/x', label: '  ' },

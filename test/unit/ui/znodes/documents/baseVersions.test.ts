@@ -6,10 +6,8 @@ import {
 } from '../../../../../src/ui/znodes/documents/baseVersions';
 
 const URI = 'zk://local/a';
-const [first, second] = [
-  { czxid: 1n, version: 0 },
-  { czxid: 1n, version: 1 },
-];
+const first = { czxid: 1n, version: 0 };
+const second = { czxid: 1n, version: 1 };
 const clean = (text: string): OpenDocument => ({ isDirty: false, getText: () => text });
 const dirty = (text: string): OpenDocument => ({ isDirty: true, getText: () => text });
 
@@ -87,7 +85,8 @@ describe('the base version of a document', () => {
   });
 
   test('is kept after a move only if the target has the same value', () => {
-    const [moved, other] = ['zk://dev/moved', 'zk://dev/other'];
+    const moved = 'zk://dev/moved';
+    const other = 'zk://dev/other';
     bases.onDocument(URI, dirty('one!'));
     bases.onRead(moved, second, 'one', undefined);
     bases.move(URI, moved);

@@ -6,8 +6,17 @@ import { formatEncodedName } from '../../../../../src/domain/znodes/urlName';
 import { buildStatLine } from '../../../../../src/ui/znodes/documents/lensText';
 
 const STAT: ZnodeStat = {
-  ...{ czxid: 1n, mzxid: 9n, pzxid: 1n, ctime: 0, mtime: 1_000_000, ephemeralOwner: 0n },
-  ...{ version: 3, cversion: 0, aversion: 0, dataLength: 74, numChildren: 0 },
+  czxid: 1n,
+  mzxid: 9n,
+  pzxid: 1n,
+  ctime: 0,
+  mtime: 1_000_000,
+  ephemeralOwner: 0n,
+  version: 3,
+  cversion: 0,
+  aversion: 0,
+  dataLength: 74,
+  numChildren: 0,
 };
 const PROVIDER = encodeURIComponent('dubbo://10.0.0.7:20880/a.Service?side=provider&x=\n?');
 

@@ -20,12 +20,26 @@ import {
 } from '../../../../../src/ui/znodes/history/rowText';
 
 const journaled = (time: number, kind: ChangeKind, ...paths: string[]): UndoEntry => ({
-  ...{ id: String(time), time, kind, paths: paths as ZPath[], isOurs: true, isComplete: true },
-  ...{ connectionId: 'dev', connectionName: 'Dev', place: { then: undefined, now: undefined } },
+  id: String(time),
+  time,
+  kind,
+  paths: paths as ZPath[],
+  isOurs: true,
+  isComplete: true,
+  connectionId: 'dev',
+  connectionName: 'Dev',
+  place: { then: undefined, now: undefined },
 });
 const logged = (time: number, path: string): PastChange => ({
-  ...{ zxid: BigInt(time), time, session: 7n, type: 'setData', path: path as ZPath },
-  ...{ cause: undefined, before: undefined, after: undefined, owned: [] },
+  zxid: BigInt(time),
+  time,
+  session: 7n,
+  type: 'setData',
+  path: path as ZPath,
+  cause: undefined,
+  before: undefined,
+  after: undefined,
+  owned: [],
 });
 
 const describeAll = (
@@ -36,14 +50,14 @@ const describeAll = (
 ): string[] =>
   rows.map((row) => {
     const { label, description } = describeRow(row, {
-      ...{ chroot, clients: new Map([[7n, 'ann']]), ownSessions: new Set(own) },
-      ...{
-        describeTime: String,
-        describeAge: String,
-        values: new Map(),
-        showsValues: true,
-        ...more,
-      },
+      chroot,
+      clients: new Map([[7n, 'ann']]),
+      ownSessions: new Set(own),
+      describeTime: String,
+      describeAge: String,
+      values: new Map(),
+      showsValues: true,
+      ...more,
     });
     return `${label} ${description}`;
   });

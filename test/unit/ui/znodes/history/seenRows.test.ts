@@ -99,10 +99,8 @@ it('gives an outage one row, and puts the notes last', () => {
 });
 
 it('dates an unreadable znode from its first denial until it is read or deleted', () => {
-  const [watching, denied] = [
-    { type: 'watching' },
-    { type: 'gap', reason: 'unreadable', path: '/x' },
-  ];
+  const watching = { type: 'watching' };
+  const denied = { type: 'gap', reason: 'unreadable', path: '/x' };
   const spansAfter = (...events: object[]) =>
     list([watching, denied, ...events]).flatMap(({ event }) =>
       event.type === 'gap' ? [event.time, event.until] : [],

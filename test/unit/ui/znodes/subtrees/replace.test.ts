@@ -103,7 +103,8 @@ describe('find and replace', () => {
     ['No match below /config', { place: { ...place, path: '/config' as ZPath } }],
   ])('refuses to delete the results: %s', async (message, change) => {
     await client.create('/config/keep' as ZPath, Buffer.from(''));
-    const [query, results] = [{ text: '2181' }, await find('2181')];
+    const query = { text: '2181' };
+    const results = await find('2181');
     const request = {
       place,
       query,

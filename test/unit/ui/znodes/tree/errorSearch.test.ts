@@ -18,7 +18,8 @@ import { MemoryTree } from '../../../domain/applications/memoryTree';
 async function explain(tree: MemoryTree, text: string, budget = 1_000) {
   const source = tree.source();
   const getChildren = async (path: ZPath) => {
-    const [names, stat] = [await source.children(path), await source.stat(path)];
+    const names = await source.children(path);
+    const stat = await source.stat(path);
     if (!names || !stat) throw new ZkError('NoNode', path, path);
     return { names: [...names], stat };
   };

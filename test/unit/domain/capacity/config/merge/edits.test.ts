@@ -99,7 +99,8 @@ it('loses no random edit without consent, and changes nothing on a second write'
         for (const [path, text] of mine) {
           if (text === original.get(path) || edited.includes(path)) continue;
           if (!isMerged(path)) expect(content(read(path)), path).toBe(content(text));
-          const [before, after] = [valuesOf(original.get(path) ?? ''), valuesOf(read(path))];
+          const before = valuesOf(original.get(path) ?? '');
+          const after = valuesOf(read(path));
           for (const [key, value] of valuesOf(text)) {
             if (value !== before.get(key)) expect(after.get(key), `${path} ${key}`).toBe(value);
           }

@@ -1,3 +1,6 @@
+// Each rule of merging, on files small enough to compare in full. In the tables, `|` separates
+// lines, and `@` starts a generated comment.
+
 import { expect, it } from 'vitest';
 import { withRecord } from '../../../../../../src/domain/capacity/config/common/generated';
 import { parseZooCfg } from '../../../../../../src/domain/capacity/config/common/zooCfgParse';
@@ -7,9 +10,6 @@ import {
 } from '../../../../../../src/domain/capacity/config/merge/existingSettings';
 import { merge } from '../../../../../../src/domain/capacity/config/merge/merge';
 import { findOwnLines } from '../../../../../../src/domain/capacity/config/merge/mergeVariables';
-
-// Each rule of merging, on files small enough to compare in full. In the tables, `|` separates
-// lines, and `@` starts a generated comment.
 
 const expand = (lines: string): string =>
   `${lines.replaceAll('|', '\n').replaceAll('@', '# [plan] ')}\n`;

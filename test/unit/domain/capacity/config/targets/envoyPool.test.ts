@@ -30,7 +30,8 @@ const endpoint = message(
     endpoint: message({
       address: message({
         socket_address: message({ address: text, port_value: whole(0, 65_535) }, [
-          ...['address', 'port_value'],
+          'address',
+          'port_value',
         ]),
       }),
     }),

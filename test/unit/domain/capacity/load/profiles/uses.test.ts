@@ -221,7 +221,10 @@ const LAYOUTS: Partial<Record<ProfileName, { inputs: object; paths: readonly str
         ]),
       ]),
       ...named(8, (queue) => [`/overseer/queue${queue}`]),
-      ...['/aliases.json', '/security.json', '/clusterprops.json', '/overseer_elect/election'],
+      '/aliases.json',
+      '/security.json',
+      '/clusterprops.json',
+      '/overseer_elect/election',
     ],
   },
   hbase: {

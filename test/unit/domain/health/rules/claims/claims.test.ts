@@ -263,7 +263,10 @@ describe('the claims', () => {
   describe('with a load balancer', () => {
     const balancer = (member: MemberSample, isShared: boolean): MemberSample => ({
       ...member,
-      ...{ address: 'balancer', id: undefined, isVoter: undefined, isShared },
+      address: 'balancer',
+      id: undefined,
+      isVoter: undefined,
+      isShared,
     });
     /** Passes the first query to a server with this role, and the others to a frozen one. */
     const freezing = (role: 'leader' | 'standalone', isShared: boolean, others: number) =>

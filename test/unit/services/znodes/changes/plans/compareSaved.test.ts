@@ -15,7 +15,8 @@ it('reads the source once, and stops asking for the descendants of a missing zno
   const entries = ['/', ...missing, '/ab', '/b'].map((at) => savedZnode(path(at), bytes('same')));
   const znodes = vi.fn<() => Readable>(() => Readable.from(entries));
   const { client, rateLimiter } = race.options();
-  const [getAcl, readMany] = [vi.spyOn(client, 'getAcl'), vi.spyOn(client, 'readMany')];
+  const getAcl = vi.spyOn(client, 'getAcl');
+  const readMany = vi.spyOn(client, 'readMany');
 
   const found = await compareSaved(
     { znodes, deletes: [], isComplete: true, mayBeTruncated: false },

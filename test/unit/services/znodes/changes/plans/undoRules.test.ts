@@ -10,7 +10,8 @@ import { bytes, path } from '../../../../../integration/engineSupport';
 import { acl, OPEN } from '../sandbox';
 
 const at = path('/a');
-const [OURS, THEIRS] = ['world:anyone:rwa', 'world:anyone:ra'];
+const OURS = 'world:anyone:rwa';
+const THEIRS = 'world:anyone:ra';
 const MASKED = [{ scheme: 'digest', id: 'bob:x', permissions: 31 }];
 const SESSION = { who: [], sessionId: 7n };
 
@@ -48,7 +49,9 @@ const CHANGES = {
   'interrupted change': { before, after: { ...newValue, acl: acl(OPEN), interimAcl: acl(OURS) } },
 } satisfies Record<string, Omit<JournaledZnode, 'path'>>;
 
-const [written, aclSet, recreated] = [{ version: 1 }, { aversion: 1 }, { czxid: 9n }];
+const written = { version: 1 };
+const aclSet = { aversion: 1 };
+const recreated = { czxid: 9n };
 const both = { ...written, ...aclSet };
 /** Deleted by a later change, and brought back by its undo. */
 const restored = (list: string) => ({ ...now('old', recreated, list), revision: stat });

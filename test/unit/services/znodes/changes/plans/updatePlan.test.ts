@@ -9,7 +9,8 @@ import { acl, OPEN, useSandbox } from '../sandbox';
 const race = useSandbox();
 
 it('checks the version of what it changes, on a znode whose three versions differ', async () => {
-  const [{ client }, at] = [race.ours, path('/a')];
+  const { client } = race.ours;
+  const at = path('/a');
   await race.theirs.create(at, bytes(''));
   await race.setAcl('/a', OPEN);
   for (const value of ['1', '2']) await race.write('/a', value);
