@@ -16,38 +16,34 @@ export const REPORTS = join(PROJECT, 'test/output/reports');
 
 /** The tags of the UI tests. Features share windows, so they are selected by tag and not by file. */
 export const UI_FEATURES = [
-  ...[
-    'access',
-    'balance',
-    'chinese',
-    'churn',
-    'clicks',
-    'connections',
-    'diagnosis',
-    'documents',
-    'editing',
-    'ensemble',
-    'focus',
-    'health',
-    'history',
-    'keys',
-    'limits',
-  ],
-  ...[
-    'package',
-    'plan',
-    'production',
-    'report',
-    'restored',
-    'ring',
-    'rollout',
-    'sample',
-    'ssh',
-    'subtrees',
-    'terminal',
-    'tree',
-    'welcome',
-  ],
+  'access',
+  'balance',
+  'chinese',
+  'churn',
+  'clicks',
+  'connections',
+  'diagnosis',
+  'documents',
+  'editing',
+  'ensemble',
+  'focus',
+  'health',
+  'history',
+  'keys',
+  'limits',
+  'package',
+  'plan',
+  'production',
+  'report',
+  'restored',
+  'ring',
+  'rollout',
+  'sample',
+  'ssh',
+  'subtrees',
+  'terminal',
+  'tree',
+  'welcome',
 ];
 
 /** @typedef {{ title: string, message: string }} Failure */
@@ -95,14 +91,15 @@ const isLong = () => Boolean(process.env['ZKW_LONG']);
 const NOTHING = { passed: 0, failed: 0, skipped: 0, unmet: [], failures: [] };
 
 /**
- * In order of preference, for installing and for starting.
+ * In order of preference, for installing and for starting. Long suites come before short ones, so
+ * that both lanes finish together. `unit` has nothing to install, so it starts first anyway.
  * @type {readonly Suite[]}
  */
 export const SUITES = [
   ui(),
+  vitest('integration', (file) => isLong() || !NEWER_ONLY.test(file)),
   host('host', 'oldest'),
   { ...host('host-newest', 'newest'), group: 'long' },
-  vitest('integration', (file) => isLong() || !NEWER_ONLY.test(file)),
   vitest(
     'integration-3.9',
     (file) => VERSIONED.test(file) || (isLong() && LESS_VERSIONED.test(file)),
@@ -111,7 +108,7 @@ export const SUITES = [
   { ...vitest('unit'), needsBuild: false, programs: () => [] },
   electron('unit'),
   electron('integration'),
-  // The linter also reports type errors, so `npm run typecheck` would only repeat it.
+  check('typecheck', 'run -s typecheck'),
   check('lint', 'run -s lint'),
   check('format', 'run -s format -- --check'),
   check('unused', 'run -s unused'),

@@ -69,7 +69,7 @@ it('opens the desktop with npm start, and says if that fails', async () => {
 });
 
 it('starts the tools of npm run check', async () => {
-  // All three start in the same way, and this one is the fastest.
+  // They all start in the same way, and this one is the fastest.
   const { stdout, stderr } = await clone.npm('test', '--', 'format');
   expect(stdout, stderr).toContain('1 passed, 0 failed');
 });
