@@ -9,6 +9,11 @@ export function effort<T>(quick: T, thorough: T): T {
   return isLong ? thorough : quick;
 }
 
+/** Returns every `step`th case in `npm test`, from the first, and all in `npm run test:long`. */
+export function sampleCases<T>(cases: readonly T[], step: number): readonly T[] {
+  return isLong ? cases : cases.filter((_, at) => at % step === 0);
+}
+
 /**
  * Returns a test's random seed: fixed in `npm test` to avoid flakiness, and different in each `npm
  * run test:long`. Set the environment variable to reproduce a run.

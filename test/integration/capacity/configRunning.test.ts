@@ -152,40 +152,44 @@ describe('a running ensemble with a static server list and no connection limit',
   });
 });
 
-it('keeps the client ports of servers that have them in clientPort, and refuse conf', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'zkw-handwritten-'));
-  const ensemble = await startEnsemble(3);
-  onTestFinished(async () => {
-    await closeAll();
-    await ensemble.stop();
-    await rm(folder, { recursive: true });
-  });
-  const { servers, connectString } = ensemble;
-  const restartWith = async (textFor: (port: number) => string): Promise<void> => {
-    await closeAll();
-    await Promise.all(servers.map((server) => server.kill()));
-    for (const { dataDir, port } of servers) {
-      // These servers share a machine, so each needs its own folders and no AdminServer port.
-      const own = `dataDir=${dataDir}\ndataLogDir=${dataDir}\nadmin.enableServer=false\n`;
-      await writeFile(join(dirname(dataDir), 'zoo.cfg'), `${textFor(port)}\n${own}`);
-    }
-    await Promise.all(servers.map((server) => server.start('serving')));
-  };
-  const { data } = await (await connected(connectString)).client.getConfig();
-  const list = Buffer.from(data)
-    .toString()
-    .replace(/:participant.*|version=.*/g, '');
-  await restartWith(
-    (port) => `tickTime=2000\ninitLimit=10\nsyncLimit=5\nclientPort=${port}\n${list}`,
-  );
+longIt(
+  'keeps the client ports of servers that have them in clientPort, and refuse conf',
+  async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'zkw-handwritten-'));
+    const ensemble = await startEnsemble(3);
+    onTestFinished(async () => {
+      await closeAll();
+      await ensemble.stop();
+      await rm(folder, { recursive: true });
+    });
+    const { servers, connectString } = ensemble;
+    const restartWith = async (textFor: (port: number) => string): Promise<void> => {
+      await closeAll();
+      await Promise.all(servers.map((server) => server.kill()));
+      for (const { dataDir, port } of servers) {
+        // These servers share a machine, so each needs its own folders and no AdminServer port.
+        const own = `dataDir=${dataDir}\ndataLogDir=${dataDir}\nadmin.enableServer=false\n`;
+        await writeFile(join(dirname(dataDir), 'zoo.cfg'), `${textFor(port)}\n${own}`);
+      }
+      await Promise.all(servers.map((server) => server.start('serving')));
+    };
+    const { data } = await (await connected(connectString)).client.getConfig();
+    const list = Buffer.from(data)
+      .toString()
+      .replace(/:participant.*|version=.*/g, '');
+    await restartWith(
+      (port) => `tickTime=2000\ninitLimit=10\nsyncLimit=5\nclientPort=${port}\n${list}`,
+    );
 
-  const file = join(folder, 'live.zkplan.json');
-  await writeFile(file, await savePlan(connectString));
-  expect(await zkwInProcess(['plan', file, '--write', folder])).toMatchObject({ code: 0 });
-  const zooCfg = await readFile(join(folder, 'zoo.cfg'), 'utf8');
-  await restartWith(() => zooCfg);
-  for (const server of servers) {
-    const { client } = await connected(server.connectString);
-    await client.create(path(`/through-${server.port}`), bytes(''));
-  }
-}, 180_000);
+    const file = join(folder, 'live.zkplan.json');
+    await writeFile(file, await savePlan(connectString));
+    expect(await zkwInProcess(['plan', file, '--write', folder])).toMatchObject({ code: 0 });
+    const zooCfg = await readFile(join(folder, 'zoo.cfg'), 'utf8');
+    await restartWith(() => zooCfg);
+    for (const server of servers) {
+      const { client } = await connected(server.connectString);
+      await client.create(path(`/through-${server.port}`), bytes(''));
+    }
+  },
+  180_000,
+);

@@ -49,7 +49,8 @@ describe('a log command', () => {
     const file = join(home, 'connections.json');
     const connections = [{ id: 'prod', name: 'prod', connectString, logCommand }];
     await writeFile(file, JSON.stringify({ connections }));
-    const { stderr } = await run(['check', 'prod', ...options], { ZKW_CONNECTIONS: file });
+    const args = ['check', 'prod', '--for', '0', ...options];
+    const { stderr } = await run(args, { ZKW_CONNECTIONS: file });
     const ran = await Promise.all(folders.map(async (at) => (await readdir(at)).includes('ran')));
     expect(ran, stderr).toEqual(expected);
   });

@@ -11,6 +11,7 @@ import { ROOT } from '../../../src/domain/znodes/path';
 import { ZkSession } from '../../../src/zk/engine/session';
 import { whoAmI } from '../../../src/zk/engine/sessionOperations';
 import { withDefaults } from '../../../src/zk/engine/settings';
+import { effort } from '../../tools/long';
 import { longIt } from '../../tools/longIt';
 import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs';
@@ -59,7 +60,7 @@ describe('connection loss', () => {
     const { client } = watched;
     await client.create(path('/d6'), new Uint8Array(500));
     const session = sessionOf(watched);
-    for (const after of [1, 3, 4, 5, 19, 21, 300, 591]) {
+    for (const after of effort([3, 19, 591], [1, 3, 4, 5, 19, 21, 300, 591])) {
       await client.exists(ROOT);
       proxy.cutAfter('client', after);
       await expect(client.getData(path('/d6'))).rejects.toMatchObject({ code: 'ConnectionLoss' });

@@ -7,6 +7,7 @@ import {
   sqlName,
   sqlString,
 } from '../../../../src/domain/applications/common/commands';
+import { sampleCases } from '../../../tools/long';
 import { hadoopTree, hbaseTree } from './hadoopTrees';
 import { copyTree, loadTree } from './incidents';
 import type { MemoryTree } from './memoryTree';
@@ -115,8 +116,9 @@ describe.each(TREES)('%s', (name, load) => {
       const node = tree.nodes.get(path);
       if (!node || path === '/') continue;
       const text = Buffer.from(node.data).toString();
+      // A field has five mutations, so every sixth one rotates through the kinds.
       const mutations = text.startsWith('{')
-        ? [...mutate(JSON.parse(text))].map((value) => JSON.stringify(value))
+        ? sampleCases([...mutate(JSON.parse(text))], 6).map((value) => JSON.stringify(value))
         : [];
       for (const value of text === ''
         ? []

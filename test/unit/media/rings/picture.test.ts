@@ -22,6 +22,7 @@ import type { RingKeyList, RingSnapshot } from '../../../../src/protocol/ring';
 import { computeRing, type RingResult } from '../../../../src/ui/rings/compute';
 import { toListedMembers } from '../../../../src/ui/rings/feed';
 import { computeKeyTrace } from '../../../../src/ui/rings/keyTrace';
+import { sampleCases } from '../../../tools/long';
 import { longIt } from '../../../tools/longIt';
 import { ok, servers } from '../../domain/rings/placement/place';
 
@@ -286,12 +287,20 @@ it.each([
 );
 
 // A policy, such as round robin, gives keys no owner and has no picture.
-describe.each(presets.filter(({ policy }) => !policy))('the picture of $id', (preset) => {
-  it('equals the table with 1, 3 and 50 servers', () => {
+const PICTURED = presets.filter(({ policy }) => !policy);
+
+it.each(sampleCases(PICTURED, 4))(
+  'the picture of $id equals the table with 50 servers',
+  (preset) => {
+    checkPicture(preset, 50, 'remove', '192.0.2.7');
+  },
+);
+
+describe.each(PICTURED)('the picture of $id', (preset) => {
+  it('equals the table with 1 and 3 servers', () => {
     checkPicture(preset, 1, 'none', '192.0.2.7');
     checkPicture(preset, 3, 'down', '192.0.2.7');
     checkPicture(preset, 3, 'left', '192.0.2.7');
-    checkPicture(preset, 50, 'remove', '192.0.2.7');
   });
 
   longIt('equals the table with 1 to 1,000 servers', () => {

@@ -165,7 +165,9 @@ describe.each(HASHING)('$id', (preset) => {
     const check = async (servers: Server[], whatIf: WhatIf, first: number): Promise<void> => {
       const ring = ringOf(preset, servers, whatIf);
       const { now, after = now } = ring;
-      const keys = Array.from({ length: 25 }, (_, i) => sampleKey(now.keyKind, first + i));
+      const keys = Array.from({ length: effort(10, 25) }, (_, i) =>
+        sampleKey(now.keyKind, first + i),
+      );
       // On many rings, these hash exactly to a point.
       if (now.keyKind === 'text') keys.push(...servers.map(({ address }) => `${address}-0`));
       const owners = await zkwPlace(now, keys);
@@ -250,7 +252,7 @@ describe.each(HASHING.filter(({ assignment }) => !assignment))('a what-if in $id
     fc.assert(fc.property(scenarios, check), {
       ...RUNS,
       examples: [[{ servers, whatIf }]],
-      numRuns: effort(4, 60),
+      numRuns: effort(2, 60),
       endOnFailure: true,
     });
   });
@@ -298,7 +300,7 @@ describe('the words for a what-if', () => {
   it('call nothing avoidable if only the keys of a drained or returning server move', () => {
     const servers = [1, 9, 3, 4].map((n) => ({ address: `127.0.0.1:2740${n}` }));
     const all = place('nginx-ip-hash', servers);
-    for (const drained of servers) {
+    for (const drained of effort(servers.slice(0, 1), servers)) {
       const rest = place(
         'nginx-ip-hash',
         servers.map((one) => ({ ...one, down: one === drained })),

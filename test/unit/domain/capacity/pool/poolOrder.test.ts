@@ -134,7 +134,7 @@ describe.each(SAMPLES)('the order for a %s', (use) => {
         expect(at(rate, data + more)).toBeGreaterThanOrEqual(servers);
         expect(at(2 * rate, 2 * data)).toBeLessThan(3 * servers);
       }),
-      { numRuns: effort(40, 1000) },
+      { numRuns: effort(15, 1000) },
     );
   });
 

@@ -95,7 +95,7 @@ describe('a generated timeline', () => {
         expect(report.claims?.filter(({ status }) => status !== 'confirmed')).toEqual([]);
         expect(chooseNextStep(report)).toBeUndefined();
       }),
-      { numRuns: effort(20, 100) },
+      { numRuns: effort(8, 100) },
     );
   });
 
@@ -109,7 +109,7 @@ describe('a generated timeline', () => {
         ]);
         expect(after).toEqual(alone);
       }),
-      { numRuns: effort(20, 100) },
+      { numRuns: effort(8, 100) },
     );
   });
 });

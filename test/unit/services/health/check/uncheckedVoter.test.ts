@@ -1,4 +1,6 @@
-import { expect, it, vi } from 'vitest';
+import { syncBuiltinESMExports } from 'node:module';
+import timers from 'node:timers/promises';
+import { beforeAll, expect, it, vi } from 'vitest';
 import { Emitter } from '../../../../../src/base/event';
 import type { Reading } from '../../../../../src/domain/health/monitoring/ensembleWindow';
 import { checkEnsemble } from '../../../../../src/services/assistant/checkEnsemble';
@@ -12,11 +14,16 @@ import { ClientReader } from '../../../../../src/services/operations/balance/cli
 import { measureTop } from '../../../../../src/services/operations/balance/top';
 import { observe } from '../../../domain/health/rules/claims/ensembles';
 
-// The samples carry their own times, so there is nothing to wait for.
-vi.mock('node:timers/promises', async (original) => ({
-  ...(await original<object>()),
-  setTimeout: () => Promise.resolve(),
-}));
+// The samples carry their own times, so there is nothing to wait for. `vi.mock` would miss the
+// modules that an earlier file has loaded into this worker.
+beforeAll(() => {
+  const sleep = vi.spyOn(timers, 'setTimeout').mockResolvedValue(undefined);
+  syncBuiltinESMExports();
+  return () => {
+    sleep.mockRestore();
+    syncBuiltinESMExports();
+  };
+});
 
 const UNCHECKED = 'Servers 1, 2, 3 could not be checked through a shared address.';
 
