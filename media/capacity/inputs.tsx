@@ -238,7 +238,7 @@ function Input(props: ReportInput & Pick<InputsProps, 'preview'>) {
               set(value, false);
             }}
             onChange={({ currentTarget }) => set(currentTarget.value, true)}
-            // A refused text stays, beside its reason.
+            // Keep invalid text in the field, next to its error message.
             onBlur={() => problem === undefined && setDraft(undefined)}
           />
         )}{' '}

@@ -25,7 +25,7 @@ type Group = readonly [Finding, ...Finding[]];
 const idOf = ({ system, rule, isOver }: Finding): string =>
   `${system}/${rule}${isOver ? '/over' : ''}`;
 
-/** One row per rule, in the report's order. What is over never shares a row with the present. */
+/** One row per rule, in the report's order. Past and current findings get separate rows. */
 export function Findings() {
   const groups = [...groupBy(useHealth().status.findings, idOf).values()];
   if (groups.length === 0) return null;

@@ -162,7 +162,7 @@ function Overview() {
   const { tone, title, nextStep, facts, connection, scan, claims, notChecked, tiles } = status;
   // A finding's own row has its steps, with their commands and warnings.
   const advice = tone === 'unknown' && nextStep && !nextStep.asksForLog ? [nextStep.text] : [];
-  // Green takes proof: the claims, or else a check without gaps.
+  // Show green only if the claims are confirmed or, without claims, if nothing was skipped.
   const isPartial = tone === 'healthy' && claims.length === 0 && notChecked.length > 0;
   // A setting that allows only one more check can wait under "Not checked".
   const setting = notChecked.find((gap) => gap.setting && gap.subjects.length > 1)?.setting;

@@ -58,7 +58,7 @@ function Sessions({ sessions }: Props) {
   const [filter, setFilter] = useState('');
   /** The table that was current when the servers were last asked. */
   const [outdated, setOutdated] = useState(sessions);
-  // The page loads anew whenever its tab is shown, which is no reason to ask the servers again.
+  // The page reloads whenever its tab is shown, and that shouldn't query the servers again.
   const [isReopened] = useState(sessions !== undefined);
   useEffect(() => post({ type: 'sessions', filter: '', reload: isReopened }), [post, isReopened]);
   const request = (text: string, reload: boolean): void => {

@@ -103,7 +103,7 @@ function stack(spots: readonly Spot[], size: number, [outer, inner]: readonly [n
 /**
  * Returns the CSS color of a key's dot, or undefined if it is gray. A change colors only the keys
  * that it moves.
- * @param isNarrowed whether only the story's server keeps its color
+ * @param isNarrowed whether only `story.subject` keeps its color
  */
 export function colorDot(
   { owner, ownerAfter }: DrawnKey,

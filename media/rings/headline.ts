@@ -13,7 +13,7 @@ import type { Distribution, ServerShare } from './distribution';
 import type { Story } from './story';
 import { createChips } from './whatIfChanges';
 
-/** The answer, and a line that completes it. */
+/** The page's main statement, and a second line with details. */
 export type Headline = readonly [lead: string, rest: string];
 
 /** Smaller gaps in the sum of the shares are rounding errors. */
@@ -21,7 +21,7 @@ const MIN_UNOWNED = 1e-9;
 const MAX_KEY_LENGTH = 40;
 const MAX_NAMED_CHANGES = 2;
 
-/** Puts a story into words. */
+/** Writes the headline for the current topic: a key's owner, a change, or the load. */
 export function writeHeadline(
   snapshot: RingSnapshot,
   { topic, subject, parts }: Story,

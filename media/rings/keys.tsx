@@ -40,7 +40,8 @@ export function SampleKeys() {
   if (snapshot.choices.keys || keyList?.isPicked) return null;
   const { pattern } = describeKeyKind(snapshot.keyKind);
   const load = (): void => {
-    // The table follows these keys. With only a few, chance would make an even ring look uneven.
+    // The server table's shares are computed from these keys. With only a few keys, chance would
+    // make an even ring look uneven.
     post({ type: 'keySource', source: { pattern } });
     // The button is about to disappear, and the keyboard focus would go with it.
     document.getElementById('key')?.focus();

@@ -39,7 +39,8 @@ export function SuggestedSetting() {
   }, [summary]);
   if (summary?.refused || summary?.hasFailed) return null;
   const hasWhatIf = snapshot.after && !snapshot.change?.isDrawn;
-  // The figures don't hold for another what-if. During its own preview, the button keeps the focus.
+  // Hide the suggestion during any other what-if, where its figures would be wrong. Keep it during
+  // its own preview, so that its button doesn't lose the focus.
   if (!fix || (hasWhatIf && !isPreview(snapshot.choices.whatIf, fix.whatIf))) {
     return <div role="status" />;
   }

@@ -36,7 +36,7 @@ export function Magnifier({ name, neighborhood, radius, dot }: MagnifierProps) {
   const x = -0.48 * radius;
   const top = -0.56 * radius;
   const length = 1.24 * radius;
-  // Both sides step back equally from the key, so that its dot covers no point.
+  // Shift the points on both sides away from the key, so that its dot doesn't cover any.
   const widen = (at: number) => at + (kind === 'points' ? KEY_GAP * Math.sign(at - key.at) : 0);
   const ends = [key.at, ...marks.flatMap(({ at, until = at }) => [at, until])].map(widen);
   const domain = [Math.min(...ends) - KEY_GAP, Math.max(...ends) + KEY_GAP];

@@ -18,7 +18,10 @@ import { RingChart } from './ringChart';
 import { ServerTable } from './serverTable';
 import { SwitchPlacement, WhatIfChanges } from './whatIf';
 
-/** The answer, the key field, the picture and the servers. Everything else is in three folds. */
+/**
+ * The answer, the key field, the picture and the servers. Everything else is in three collapsible
+ * sections.
+ */
 export function RingPage() {
   const { snapshot, story, trace, post } = useRing();
   const { message, servers, isAssigned, problems, state, change } = snapshot;
@@ -146,11 +149,11 @@ function KeyField() {
   );
 }
 
-/** Backs the headline: the hot keys, or why keys move. */
+/** Shows the details behind the headline: the hot keys, or why keys move. */
 function ResultSummary() {
   const { snapshot, parts, story, post } = useRing();
   const { preset, presets, isListed } = snapshot;
-  // The causes and cures are those of hashing, not of an application's own assignment.
+  // The causes and remedies apply only to hashing, not to owners that an application assigns.
   const after = snapshot.isAssigned ? undefined : snapshot.after;
   const measured = parts.keys === 0 ? 'space' : 'keys';
   const shownTotal = story.topic === 'change' ? measured : undefined;

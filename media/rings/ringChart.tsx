@@ -11,11 +11,14 @@ import { listPoints } from './points';
 import { describeArcs, measureFrame, RingPicture } from './ringPicture';
 import { RAISED, traceSpikes } from './ringShapes';
 
-/** The picture with its caption, and the pointer's and keyboard's way to its servers. `width` is in pixels. */
+/**
+ * The ring with its caption. Its servers can be explored with the pointer or the keyboard. `width`
+ * is in pixels.
+ */
 export function RingChart({ width }: { readonly width: number }) {
   const { snapshot, story, parts, summary, selected, select, pointed, point } = useRing();
   const key = useShownKey();
-  // `parts` changes with each story's colors, but the arcs don't.
+  // `parts` changes whenever another server is highlighted, but the arcs don't.
   const arcs = useMemo(() => layOutArcs(snapshot, parts), [snapshot, summary]);
   const points = useMemo(() => listPoints(snapshot), [snapshot]);
   const frame = measureFrame(width, parts, points !== undefined);
@@ -34,7 +37,7 @@ export function RingChart({ width }: { readonly width: number }) {
   };
   target.show = (index) => {
     const part = parts.all[index ?? -1];
-    // An idle probe must not clear the server that the table points at.
+    // Report only changes, or a refresh would clear the server that is highlighted from the table.
     if (part !== probed.current) point(part?.index ?? -1);
     probed.current = part;
     return part ? describeServer(parts, part) : describeArcs(arcs, story);

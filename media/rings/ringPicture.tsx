@@ -156,11 +156,12 @@ const nameArcs = ({ owned }: RingArcs): NameSpot[] =>
     places: NAME_PLACES.map((part) => from + part * (to - from)),
   }));
 
-/** The picture follows the headline, except that pointing at a server narrows it to that server. */
+/** The picture highlights what the headline describes, or only the server under the pointer. */
 function useDrawnStory(): { readonly story: Story; readonly isNarrowed: boolean } {
   const { snapshot, story, parts, pointed } = useRing();
   return useMemo(() => {
-    // The pointer rests on a row after a click on Remove, when the result matters more.
+    // Ignore a server that the change affects. After a click on Remove, the pointer is still on its
+    // row, but the user wants to see which keys move.
     if (pointed && !pointed.server.change)
       return { story: { topic: 'key', subject: pointed, parts }, isNarrowed: true };
     // Selecting one of the keys that moved must not hide which others did.

@@ -12,7 +12,7 @@ type Band = readonly [outer: number, inner: number];
 const RING: Band = [0.988, 0.952];
 /** The circle that the points lie on. */
 export const MIDDLE = (RING[0] + RING[1]) / 2;
-/** The story's arcs stick out, so color is not the only cue. */
+/** Highlighted arcs stick out, so color is not the only cue. */
 export const RAISED: Band = [1, 0.94];
 /** The height of the tallest spike, as a fraction of the radius. */
 export const MAX_SPIKE = 0.09;
@@ -71,15 +71,15 @@ function drawStripes(stripes: readonly Stripe[], band: Band, radius: number) {
   });
 }
 
-/** Returns a server's CSS color in a story, or undefined if the story is about another server. */
+/** Returns a server's CSS color, or undefined if only another server is highlighted. */
 export function colorIn({ topic, subject, parts }: Story, owner: number): string | undefined {
   if (topic !== 'change' && owner !== subject?.index) return undefined;
   return parts.byIndex[owner]?.color ?? (owner === NO_OWNER || owner < 0 ? UNOWNED : ACCENT);
 }
 
 /**
- * Draws the arcs of the story's server, or those that moved. `locate` returns the center of the dot
- * for a key at `place` (0 to 1), given its owners before and after the change.
+ * Draws the arcs of the highlighted server, or those that moved. `locate` returns the center of the
+ * dot for a key at `place` (0 to 1), given its owners before and after the change.
  */
 export function drawStory(arcs: RingArcs, story: Story, radius: number) {
   const { topic } = story;

@@ -5,9 +5,7 @@ import { HUES } from '../shared/hues';
 /** Each server's index into the palette, by address. Includes servers that have left. */
 export type ColorIndexes = ReadonlyMap<string, number>;
 
-/**
- * More colors would be hard to distinguish, so larger pools color only the servers in the `Story`.
- */
+/** More colors would be hard to distinguish, so larger pools color only the highlighted server. */
 const MAX_COLORED_SERVERS = 12;
 /** A colored pool can grow to this size, so a 13th server doesn't repaint the ring. */
 export const PALETTE_SIZE = 2 * HUES;
@@ -40,5 +38,5 @@ export function assignColors(
 /** Returns the CSS value of a palette index. */
 export const toCssColor = (index: number): string => `var(--server-${index})`;
 
-/** The story's color in a pool whose servers have none of their own. */
+/** The highlight color for a pool whose servers have no colors of their own. */
 export const ACCENT = toCssColor(1);

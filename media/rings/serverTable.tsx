@@ -14,7 +14,7 @@ import { useRowWindow, VirtualTable, VISIBLE_ROWS } from './virtualTable';
 import { AddPartitions, AddServer, ChangeServer } from './whatIf';
 import { hasWhatIfChange, toggleServer } from './whatIfChanges';
 
-/** In a large pool, only the servers in the story have a color. */
+/** In a large pool, only the highlighted server has a color. */
 const NEUTRAL = 'color-mix(in srgb, var(--vscode-descriptionForeground) 60%, transparent)';
 const MAX_COLUMNS_BESIDE_BAR = 3;
 const MAX_NAME_LENGTH = 26;
@@ -46,7 +46,8 @@ export function ServerTable() {
   useLayoutEffect(() => {
     if (selected && rows.includes(selected)) view.reveal(rows.indexOf(selected));
   }, [selected?.server.address]);
-  // The table follows the story. A what-if has no subject, so its Undo button stays in view.
+  // Scroll to the server that the headline is about. A what-if has no such server, so the table
+  // stays where it is, with the Undo button in view.
   const { typed } = ring.trace;
   const changed = parts.all.find(({ server }) => snapshot.change?.isDrawn && server.change);
   const subject = ring.story.subject ?? changed;
@@ -123,7 +124,8 @@ export function ServerTable() {
           class: `${part.server.change ?? ''} ${part === ring.story.subject ? 'subject' : ''} ${part === selected ? 'selected' : ''} ${part === pointed ? 'pointed' : ''}`,
           onPointerEnter: () => point(part.index),
           onPointerLeave: () => point(-1),
-          // A click also moves the focus here, and would hide the story.
+          // Highlight the server only for keyboard focus. A click also focuses the row, and would
+          // replace the highlight that goes with the headline.
           onFocusIn: ({ currentTarget }) =>
             currentTarget.querySelector(':focus-visible') && point(part.index),
           onFocusOut: () => point(-1),

@@ -5,12 +5,15 @@ import { ACCENT } from './serverColors';
 /** The page's questions: where a key lands, what a change moves, and which server gets too much. */
 export type Topic = 'key' | 'change' | 'load';
 
-/** What the headline says and the ring colors. */
+/** What the page currently emphasizes. It decides the headline and which arcs are highlighted. */
 export interface Story {
   readonly topic: Topic;
-  /** The key's owner or the most loaded server. A change is about arcs instead. */
+  /**
+   * The highlighted server: the key's owner or the most loaded server. Undefined for a change,
+   * which highlights the arcs that move.
+   */
   readonly subject: ServerShare | undefined;
-  /** In a large pool, only the servers in the story have a color here. */
+  /** The servers' shares. In a large pool, only `subject` has a color. */
   readonly parts: Distribution;
 }
 

@@ -1,6 +1,6 @@
 /**
  * A benchmark is a test in a `*.bench.ts` file that calls `record`. It uses `expect` only to check
- * that the measured work was done: a missed target shows in the table, but is no failure.
+ * that the measured work was done: a missed target shows in the table, but doesn't fail.
  * `npm run bench` first makes the production build; `npm run bench -- zkw` selects by path.
  */
 

@@ -158,7 +158,7 @@ export class ScriptedUser implements Prompter {
     task: (signal: AbortSignal, report: (status: string) => void) => Promise<T>,
   ): Promise<T> {
     const { title } = info;
-    // Progress without a title is no step of its own.
+    // Progress without a title doesn't count as a step.
     if (title !== undefined) this.asked.push(`${heading({ ...info, title })}: ${info.message}`);
     const abort = new AbortController();
     const running = task(abort.signal, (status) => this.progressReports.push(status));

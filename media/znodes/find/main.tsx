@@ -40,7 +40,9 @@ function search(): void {
   if (form.text !== '' && !isUnderWay) host.post({ type: 'find', query: readQuery() });
 }
 
-/** A new search checks every result again, so the replacement field never repeats one. */
+/**
+ * Searches only if the query has changed, because a new search would reset the results' checkboxes.
+ */
 function searchOnce(): void {
   if (!isCurrent()) search();
 }

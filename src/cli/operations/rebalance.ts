@@ -135,7 +135,8 @@ async function run(connection: string, values: Values): Promise<number> {
       endPreview(plan.moves.length > 0 ? hint : l10n.t('there are no connections to move'));
       return EXIT.ok;
     }
-    // Even a plan without moves needs it, because acting starts with a new plan.
+    // Confirm even if there are no moves, because the moves are planned again before they are
+    // applied.
     if (values.apply) await confirmChange({ ...values, client, ensemble });
     if (!reportsDangers(input.survey.sample)) printError(describeUnmonitored());
     const listeners = listListeners(reader, plan);

@@ -72,7 +72,8 @@ async function importTree(file: string, top: ZPath, context: ImportContext): Pro
     const advice = l10n.t('To store the whole file as one value, use zkw create or zkw set.');
     throw new UserError(`${cause.message}\n${advice}`, { cause });
   });
-  // Naming the parent is the usual slip. Any other path is a deliberate copy.
+  // Importing into an ancestor of the exported path is a common mistake. Any other path is probably
+  // a deliberate copy.
   if (saved.origin !== undefined && saved.origin !== top && isWithin(saved.origin, top)) {
     printError(
       l10n.t(

@@ -19,7 +19,10 @@ function findObstacle({
   return open ?? (gap && { evidence: gap.reason });
 }
 
-/** Returns the problem that leads a report. One that is over leads only if the present is known. */
+/**
+ * Returns the problem to show first. A past problem qualifies only if the current state could be
+ * checked.
+ */
 export function findLeadingProblem(report: Report): Finding | undefined {
   const [worst] = problemsOfReport(report);
   return worst?.isOver && findObstacle(report) ? undefined : worst;

@@ -68,7 +68,8 @@ export function decideRingState(facts: RingFacts, choices: Choices = { options: 
   if (basis && isOwn) return state(basis.kind, basis.text);
   if (isPool) {
     const reason = l10n.t('The placement or options that you chose differ from those in the file.');
-    // Another placement doesn't settle what the file leaves open, such as its servers.
+    // Choosing another placement doesn't remove the file's other assumptions, such as which servers
+    // exist.
     return state('chosen', basis?.kind === 'hypothetical' ? sentences(reason, basis.text) : reason);
   }
   if (basis?.kind === 'exact') {

@@ -232,7 +232,7 @@ function roll(
     );
   if (skipped && isInSync(next) && due.some(isNeeded)) return startFirst(skipped);
   // A server ignores a leader outside its list, so a departing leader first hands over. It can't if
-  // the others are no quorum, because it would be elected again.
+  // the others don't form a quorum, because it would be elected again.
   const heirs = state.filter((server) => server.id !== leader.id);
   const mustHandOver = !votesIn(list, leader.id) && holdQuorum(heirs, leader.list);
   if (mustHandOver && order(next) === 0) return run(next, leader.list);
@@ -265,7 +265,8 @@ function byReconfig(state: RolloutState, leader: Leader, target: RolloutGoal): N
     goal.find(differs)?.id;
   const server = state.find((each) => each.id === id);
   if (!server) {
-    // ZooKeeper hands out the committed list itself, so an older one is no reason to restart.
+    // ZooKeeper hands out the committed list itself, so a server with an older list doesn't need a
+    // restart.
     const updated = state.map((each) => ({ ...each, list: each.list && current }));
     return roll(updated, leader, current, target);
   }

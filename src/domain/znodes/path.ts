@@ -8,8 +8,8 @@ export const ROOT = '/' as ZPath;
  */
 export const SYSTEM = '/zookeeper' as ZPath;
 /**
- * The ephemeral znode that a rollout holds. Its parent always exists, so nothing is left behind, and
- * it is not a top-level znode, so it is no part of the ensemble's identity.
+ * The ephemeral znode that a rollout holds. Its parent always exists, so nothing is left behind,
+ * and it is not a top-level znode, so it isn't part of the ensemble's identity.
  */
 export const ROLLOUT_LOCK = '/zookeeper/zkw-rollout' as ZPath;
 

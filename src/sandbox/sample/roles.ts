@@ -31,8 +31,8 @@ async function add(
 }
 
 /**
- * These addresses make a telling ring: one provider has too much, one has too little, and Dubbo's
- * consistent hashing ignores the higher weight of the last.
+ * These addresses make an instructive ring: one provider has too much, one has too little, and
+ * Dubbo's consistent hashing ignores the higher weight of the last.
  */
 const providers = [35, 36, 37, 38, 39, 40].map((last): SimulatedApplication => {
   const host = `10.0.0.${String(last)}`;

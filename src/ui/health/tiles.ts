@@ -46,7 +46,7 @@ export function buildTiles(
   const worstOf = (id: Finding['tile']): Finding | undefined =>
     findings.find(({ tile, severity }) => tile === id && severity !== 'info');
   const serving = servingMembers(sample);
-  // A mark stands for a server, which a load balancer or a dead tunnel is not.
+  // Each mark represents one server, so a load balancer or a dead tunnel gets none.
   const marked = hasContact(sample) ? shownMembers(sample).filter(({ isShared }) => !isShared) : [];
   const quorum: HealthTile = {
     id: 'quorum',
@@ -220,7 +220,7 @@ function clientTile(
     };
   const min = Math.min(...counts);
   const max = Math.max(...counts);
-  // Every server keeps its place: two numbers alone would read as a fraction.
+  // Show a placeholder for each missing server, because "3 / 5" alone would look like a fraction.
   const serving = servingMembers(sample);
   const places = shownMembers(sample).map((member) => counts[serving.indexOf(member)]);
   const exact = places

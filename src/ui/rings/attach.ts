@@ -97,7 +97,8 @@ function createControllerContext(
       },
     },
     notify: (message) => ui.notify({ severity: 'info', message }),
-    // The click's turn must last until the action ends, or its prompts would be late.
+    // Run the whole action in the click's turn (see `turn.ts`), or its prompts couldn't take the
+    // focus.
     act: (action, ring) => void runInTurn(() => actions.act(action, ring)),
   };
 }

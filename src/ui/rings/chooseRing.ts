@@ -68,7 +68,7 @@ export async function findSuitableZnode(
 
 async function findFolder(path: ZPath, tree: ApplicationTree): Promise<ZPath | undefined> {
   const stat = await tree.attempt(() => tree.stat(path));
-  // The root is selected along with its connection, which doesn't make it a choice.
+  // Skip the root, because selecting a connection selects its root implicitly.
   if (path !== ROOT && stat?.numChildren) return path;
   if (await tree.attempt(() => leadsToRing(path, tree))) return path;
   const parent = parentPath(path);

@@ -27,7 +27,7 @@ export interface RingInput {
   readonly whatIf: WhatIf;
   /** A newer version of the pool. If set, the what-if is applied to it. */
   readonly next?: PoolRing | undefined;
-  /** What really became of `members`. It takes the place of `next` and the what-if. */
+  /** The servers after a real membership change. They take the place of `next` and the what-if. */
   readonly later?: { readonly members: readonly RegisteredServer[]; readonly placement: Placement };
 }
 

@@ -255,7 +255,8 @@ export class RingController implements Disposable {
       const text = isChange ? describeChange(previous, state) : undefined;
       if (text !== undefined && 'path' in this.current.members) this.addUpChanges(previous);
       this.isFirst = false;
-      // A registry's servers come and go, but a file changes because the user acts on the preview.
+      // Drop the what-if's changes once the user has made them in the file. A registry's servers
+      // change on their own, so its what-if stays.
       if (isChange && state.isPool && members.length > 0) {
         const whatIf = withoutAppliedChanges(this.current.whatIf, state.next?.servers ?? members);
         this.current = { ...this.current, whatIf };

@@ -44,7 +44,10 @@ export function computeKeyTrace(
   return { type: 'keys', version, typed, example };
 }
 
-/** Traces an example key: if possible, one that the what-if moves, or else one of the story's server. */
+/**
+ * Traces an example key: if possible, one that the what-if moves, or else one that the highlighted
+ * server owns.
+ */
 function traceExample(input: KeyInput, result: RingResult): RingTypedKey | undefined {
   const { now, after, afterRows } = result;
   const { loaded = [], example } = input;

@@ -51,7 +51,7 @@ export class RingQuestions {
     const { ui, texts } = this.context;
     const title = l10n.t('Keys of the Ring');
     if (from === 'znode') return this.chooseZnode(title);
-    // With no text open, a file is the nearest thing.
+    // If no text document is open, ask for a file instead.
     if (from === 'editor' && texts.open().length > 0) return this.chooseText(title);
     const file = await ui.pickFile({ title, action: l10n.t('Use Keys') });
     if (file === undefined) return undefined;

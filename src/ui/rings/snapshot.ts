@@ -80,7 +80,7 @@ export function buildSnapshot(state: SnapshotInput, context: SnapshotContext): R
   const message = feed.message || sentences(errors) || emptyMessage(state);
   // A ring file can name any preset, and the list must be able to show it.
   const offered = new Set([...listPresets(feed), preset, other].filter((one) => one !== undefined));
-  // The example has no clients that it could be right or wrong about.
+  // The example ring has no real clients, so it is neither exact nor hypothetical.
   const isExample =
     choices.title === EXAMPLE_RING.title &&
     isDeepStrictEqual(choices.members, EXAMPLE_RING.members);

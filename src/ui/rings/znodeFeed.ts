@@ -17,7 +17,10 @@ import { INITIAL_FEED_STATE, type Feed, type FeedState } from './feed';
 
 /** How long stale reads are discarded. Without a limit, constant writes would starve updates. */
 const MAX_DISCARD_MS = 500;
-/** Between reports. Each one restarts the placement of keys, which needs time to finish. */
+/**
+ * The minimum time between reports. Each one restarts the placement of keys, which needs time to
+ * finish.
+ */
 const REPORT_INTERVAL_MS = 500;
 
 export interface ZnodeFeedServices extends Pick<Services, 'log'> {

@@ -37,7 +37,7 @@ export function registerSandbox(services: Services): vscode.Disposable {
     [Commands.sandboxReset]: async () => (await sandbox.get()).reset(),
     [Commands.sandboxFork]: async (...args) => {
       const selected = await selection.resolveContext(args);
-      // If the copy would overwrite something, this box asks.
+      // Open the progress box now, so that it can ask later if the copy would overwrite something.
       openProgressBox();
       const { forkIntoSandbox } = await import('./fork');
       const sandboxId = await (await sandbox.get()).start('empty');

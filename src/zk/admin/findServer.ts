@@ -12,7 +12,10 @@ interface Serving {
   readonly mode: string;
 }
 
-/** Sessions that connect together share a question, which would otherwise multiply their load. */
+/**
+ * Sessions that connect together share one query, so that they don't multiply the load on the
+ * servers.
+ */
 const asking = new WeakMap<HostPort, Promise<string>>();
 
 /**

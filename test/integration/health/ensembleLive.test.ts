@@ -167,7 +167,7 @@ describe('a client', () => {
         code: 1,
         stdout: expect.stringContaining('"code":"readOnly"') as string,
       });
-      // An outdated copy is no evidence that a write is unnecessary.
+      // An outdated copy doesn't prove that a write is unnecessary.
       for (const args of [
         ['rm', ensemble.connectString, '/nope', '--ignore-missing'],
         ['acl', ensemble.connectString, '/read-only', 'world:anyone:cdrwa'],

@@ -125,7 +125,7 @@ describe.each(['3.4.14', '3.5.10'])('polling on %s', { timeout: 600_000 }, (rele
     await expect.poll(() => lines.at(-1), WAIT).toContain('/mixed/small');
     await kazoo.delete('/mixed/small/n000000');
     await expect.poll(() => lines.at(-1), WAIT).toContain('deleted');
-    // These servers drop the connection when they refuse a recursive watch, which is no gap.
+    // These servers drop the connection when they refuse a recursive watch, which isn't a gap.
     expect(lines).toEqual([
       'Gap: /mixed is too large to poll; choose a smaller subtree',
       'Gap: /mixed/small is polled, because the server refused a recursive watch',

@@ -11,7 +11,7 @@ const VERSION = '3.2.0';
 const FOLDER = fileURLToPath(new URL(`../../output/hashring-${VERSION}`, import.meta.url));
 
 /**
- * Installs npm's `hashring`, without its scripts. It is only for comparison, so it is no dependency.
+ * Installs npm's `hashring`, without its scripts. It is only for comparison, not a dependency.
  * @returns {Promise<new (servers: readonly string[] | Readonly<Record<string, number>>,
  *   algorithm?: string, options?: Readonly<Record<string, number>>) => { get(key: string): string }>}
  */

@@ -20,8 +20,8 @@ export function command(
 
 /**
  * Operators paste commands into `ssh host "…"`, `sh -c '…'` or `clickhouse-client -q "…"`, where
- * our quotes cancel theirs. So a value must be harmless without any quotes: one word that is no
- * option, expands to nothing else and starts no SQL comment. Invisible letters would hide the target,
+ * our quotes cancel theirs. So a value must be harmless without any quotes: one word that isn't an
+ * option, doesn't expand and doesn't start a SQL comment. Invisible letters would hide the target,
  * and a name with credentials must stay out of a report.
  */
 const isPlain = (value: string | undefined): value is string =>

@@ -85,7 +85,8 @@ export const SHARED_LOCK = /__READ__|__rlock__|(?:^|-)(?:lease|read)-/;
 /** Recognizes a lock, an election or ClickHouse by the words in an ephemeral znode's path. */
 export function classifyEphemeral(path: string): 'locks' | 'leaders' | 'clickhouse' | undefined {
   if (CLICKHOUSE.test(path)) return 'clickhouse';
-  // Mark the word boundaries, so that `selection` is no election and `clock` is no lock.
+  // Mark the word boundaries, so that `selection` doesn't match `election`, or `clock` match
+  // `lock`.
   const words = ` ${path.replace(/(?<=[a-z])(?=[A-Z])|[^A-Za-z]+/g, ' ')} `.toLowerCase();
   if (LEADER_WORD.test(words)) return 'leaders';
   return LOCK_WORD.test(words) || SHARED_LOCK.test(path) ? 'locks' : undefined;

@@ -79,7 +79,7 @@ export function parseFailedConsumer(text: string, service: string): ServiceUrl |
     group: / ([^\s/]+)\/\S+$/.exec(match)?.[1],
     // Dubbo's placeholder for no version.
     version: version === '0.0.0' ? undefined : version,
-    // Assuming Dubbo 3 blames nothing on a version that the message doesn't state.
+    // If the message doesn't state a version, assume Dubbo 3 rather than blame an old release.
     release: /use dubbo version (\d)/.exec(text)?.[1] ?? '3',
   }).filter((entry): entry is [string, string] => entry[1] !== undefined);
   const host = / (?:on|to) (?:the )?consumer ([\w.:-]{1,255})/.exec(text)?.[1] ?? '?';

@@ -13,7 +13,7 @@ import type { WriteNote } from './common/writeResult';
 import { computeFileChanges, type FileChange } from './merge/merge';
 import { configFiles, type GeneratedFiles, SERVER_LIST_TARGETS, type WriteOptions } from './write';
 
-/** Files with something that carries over, and the targets that depend on each. */
+/** Existing files whose contents affect the output, and the targets that depend on each. */
 const SOURCES: readonly (readonly [path: string, targets: readonly ConfigTarget[]])[] = [
   ['zoo.cfg', [...SERVER_LIST_TARGETS, 'java', 'systemd', 'compose', 'kubernetes']],
   ['PLAN.md', ['summary', 'zoo', 'dynamic', 'compose', 'kubernetes']],

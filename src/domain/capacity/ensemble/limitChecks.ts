@@ -39,7 +39,7 @@ export function outstandingPerServer(globalOutstandingLimit: number, voters: num
 export const outstandingForAll = (perServer: number, voters: number): number =>
   voters > 2 ? perServer * (voters - 1) : perServer;
 
-/** By Little's law, with as much again for fluctuations. */
+/** The outstanding requests by Little's law, doubled to allow for fluctuations. */
 const outstandingOn = ({ rate, response }: ServerLoad): number => Math.ceil(2 * rate * response);
 
 /** Returns the smallest multiple of the default `globalOutstandingLimit` that throttles no one. */

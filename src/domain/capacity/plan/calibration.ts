@@ -48,7 +48,7 @@ export function describeRescaling(test: LoadTestResult, load: ZooKeeperLoad): st
 const MAX_DRIFT = 1.5;
 /** Below about this size, the cost of a request doesn't depend on its size. */
 const SMALL_BYTES = 500;
-/** Nor does a share of the requests this small matter. */
+/** Differences in the request mix below about this share are ignored. */
 const SMALL_SHARE = 0.01;
 
 /** Returns the requests per second of a mix. */

@@ -44,7 +44,8 @@ export function checkEnsembleGoals(
         advice: l10n.t('Use a faster log device or closer servers.'),
         runsOut: { label: l10n.t('Write latency limit') },
       }),
-    // A restart that never ends only repeats a limit that the peak exceeds.
+    // Skip this goal if the restart never ends: the peak load then exceeds another limit, which is
+    // already reported.
     input.restartGoalSeconds > 0 &&
       hasBurst(load) &&
       shape.burstSeconds < Infinity &&

@@ -218,7 +218,8 @@ function computeZooKeeperLoad(
     dataBytes: ownLoad.writeBytes || dataBytes,
     maxChildren: ownLoad.maxChildren,
     childNameBytes: nameBytes,
-    // Nor does it say which znodes the writes replace.
+    // The plan doesn't say which znodes the writes replace, so assume that they include the longest
+    // list.
     replacedListBytes: writes > 0 ? listBytes : 0,
     largestDataBytes: Math.max(ownLoad.largestDataBytes, dataBytes),
     largestTransactionBytes: ownLoad.largestTransactionBytes,

@@ -25,7 +25,7 @@ export interface GrownEnsemble extends LoadedEnsemble {
 /** Multiplies a plan's clients, requests, watches and znodes, but not their sizes. */
 export function growInput(input: PlanInput, factor: number): PlanInput {
   const { ownLoad, ensemble, coordination } = input;
-  // The default is a guess, and no reason to warn that one address will have more clients.
+  // The default is only a guess, so don't scale it up and then warn about the result.
   const isBusiestKnown = ensemble.clientsPerAddress !== ENSEMBLE.fields.clientsPerAddress.default;
   return {
     ...input,

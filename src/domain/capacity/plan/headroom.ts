@@ -101,7 +101,7 @@ export function findHeadroom(input: PlanInput, planned: Evaluation): Headroom | 
     .flatMap((name): SettingHeadroom | [] => {
       const shareAt = (at: number) =>
         growWithFiles(at, (grown) => measureSettings(ensemble, planned, grown)[name]);
-      // A setting that is too low for today's load already has a caution or a bar.
+      // Skip a setting that is too low for today's load, because the report already shows that.
       if (end <= 1 || today[name] > 1 || (shareAt(end) ?? 0) <= 1) return [];
       const factor = findFull(shareAt, horizon, end);
       return { name, factor, ...(factor < horizon && { isShort: true }) };

@@ -133,7 +133,7 @@ function sizeMemory(input: EnsembleInput, load: ZooKeeperLoad, model: Estimates[
       HEAP_SHARE * memory,
       largestHeapIn(Math.min(usable(memory), memory - SYSTEM_BYTES), clients),
     );
-  // The page cache gives way only to what the load needs.
+  // The heap takes memory from the page cache only if the load needs it.
   const room = stated
     ? Math.min(largestHeapIn(usable(stated), clients), Math.max(needed, comfortableIn(stated)))
     : Infinity;

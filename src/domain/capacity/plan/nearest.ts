@@ -66,7 +66,8 @@ export function findNearestPlan(input: PlanInput): NearestPlan {
     const steps = { ...base, [name]: step };
     if (!getsPast(steps, rank)) return false;
     if (name !== 'pool.hottestKeyCopies' || step === 0) return true;
-    // The fewest copies that pass nearly fill their servers, so the other keys need thousands more.
+    // Reject too few copies of the hottest key. They would nearly fill their servers, so the other
+    // keys would need thousands more servers.
     const workload = workloadOf(steps);
     return (
       isProblems(workload) || !workload.order?.chosen || !lacksHotKeyCopies(workload.order.chosen)

@@ -108,7 +108,8 @@ function offerSize(
   const needed = storagePerServer(storage, largest.load.spread, largest.size.servers);
   const fitted = sizeWith(Math.min(most, sizes.roundStorage(needed, cores)));
   if (isProblems(fitted)) return largest;
-  // Storage that was cut to fit the count is not the reason for that count.
+  // Keep the original binding constraint. The storage only looks binding because it was reduced to
+  // fit the server count.
   const binding = fitted.size.needs.find(({ id }) => id === largest.size.binding.id);
   return { ...fitted, size: { ...fitted.size, ...(binding && { binding }) } };
 }

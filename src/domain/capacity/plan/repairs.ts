@@ -41,7 +41,7 @@ export function listCandidates({ ensemble, pool, uses }: PlanInput) {
     'ensemble.logDevice': DISKS.map(({ id }) => id).slice(
       DISKS.findIndex(({ id }) => id === ensemble.logDevice) + 1,
     ),
-    // A size that the plan leaves open is never too small.
+    // A size that the plan doesn't specify is calculated to fit, so it never needs raising.
     'ensemble.cores': above(ensemble.cores || Infinity, CORE_COUNTS),
     'ensemble.memoryBytes': above(ensemble.memoryBytes || Infinity, MEMORY_SIZES),
     // A stated heap can be too small for the load, or too large for the memory.

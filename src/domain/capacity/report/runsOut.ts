@@ -126,7 +126,7 @@ export function describeHeadroom(
           describeDuration(months, now),
         );
   const near = headroom.settings.find(({ factor, isShort }) => isShort ?? factor < NEAR_SETTING);
-  // The machine's date would contradict a setting that ends the plan before its horizon.
+  // Don't say how long the machines last if a setting runs out before the plan's horizon.
   return sentences(
     near?.isShort && !tight ? carries : lasts,
     horizon && describeHorizon(horizon, headroom),

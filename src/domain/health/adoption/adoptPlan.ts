@@ -64,7 +64,7 @@ const PATH_BYTES = PLAN_FIELD.fields.ownLoad.fields.pathBytes.default ?? 0;
 const LISTED_NAME_BYTES = 4 + (PLAN_FIELD.fields.ownLoad.fields.nameBytes.default ?? 0);
 /** A transaction's header, ACL and digest add up to this much to a single operation. */
 const TRANSACTION_FRAME_BYTES = 256;
-/** Stands for none, because 0 would select the input's default. */
+/** Means "no watchers", because 0 would select the input's default. */
 const FEWEST_WATCHERS = 0.001;
 
 /**

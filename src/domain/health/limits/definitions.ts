@@ -149,7 +149,7 @@ const keeperMemory = (): LimitDefinition => ({
   remedy: () => '',
 });
 
-/** The whitelist is no help to a server without a quorum, or if the command failed otherwise. */
+/** Suggests whitelisting a command, unless it failed for another reason, such as a lost quorum. */
 const adviseAllowing = ({ observations }: Context, word: string): string[] =>
   answeringMembers(observations).some(({ address, refusals }) => {
     const { conf, clients } = observations.details.get(address) ?? {};

@@ -51,7 +51,7 @@ export interface ProgramLog {
   readonly markers: Readonly<Partial<Record<LogMarker, number>>>;
   /** How the latest runs of a server began, oldest first. */
   readonly starts: readonly (Moment & {
-    /** The last words of the run before. */
+    /** The previous run's last entry, other than a harmless message. */
     readonly before: RawLine | undefined;
     /** Whether the run before never got as far as serving. */
     readonly isRetry: boolean;

@@ -53,7 +53,7 @@ export function describeUnchecked(sample: EnsembleSample | undefined): string | 
   const model = modelEnsemble(sample);
   const names = nameUnchecked(model);
   if (names === undefined) return undefined;
-  // Another address is no help where the user has already given one.
+  // Don't ask for a server's address if the user has already given it.
   const given = splitVoters(model).unread.find(({ isDiscovered }) => !isDiscovered);
   const { reason, advice } = presenceOf(given, model);
   return sentences(names, given ? (advice ?? reason) : askForOwnAddresses());

@@ -158,7 +158,8 @@ function buildModel(sample: EnsembleSample): EnsembleModel {
   const own = voting.filter(({ isShared }) => isShared !== true);
   const leader = isContested ? undefined : (leaders[0] ?? inferLeader(own, voters));
   const live = own.filter((one) => one === leader || VOTING_ROLES.includes(roleOf(one)));
-  // Keeper has counted dead followers as in sync (ClickHouse#54173), so it vouches for no one.
+  // Keeper has counted dead followers as in sync (ClickHouse#54173), so its count can't prove that
+  // a silent server is up.
   const isDoubtful = sampleOf(leader)?.isKeeper === true && (inSync ?? 0) > live.length;
   const counted = inSync === undefined || isDoubtful ? undefined : Math.min(inSync, voters);
   const witnesses = { servers, leader, list, isEveryVoterCounted: counted === voters };

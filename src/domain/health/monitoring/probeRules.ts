@@ -87,7 +87,8 @@ export function judgeProbe<T extends SelfReport>(
   }
   const keyOf = (one: SelfReport) => (one.kind === 'opened' && one.list ? keyOfList(one.list) : '');
   const keys = [...known.values()].map(keyOf).filter((key) => key !== '');
-  // A stranger behind a load balancer must not be forgotten in favor of a member.
+  // A load balancer may also lead to a server of another ensemble. Prefer that server's report, so
+  // that the mismatch is noticed.
   const selfReport =
     more.findLast((one) => keyOf(one) !== '' && keys.some((key) => key !== keyOf(one))) ?? first;
   if (more.some((one) => one.kind === 'opened' && !haveSameCreator(first, one)))

@@ -16,7 +16,8 @@ export class LeaderLog {
     // Each leader begins an epoch, even if it also led the last one.
     const epoch = model.hasQuorum ? readEpoch(model) : undefined;
     const isNew = epoch !== undefined && epoch > (this.epoch ?? Infinity);
-    // The leader was lost, and the next one began, somewhere between two samples that had one.
+    // Time without a leader is measured between two samples that had one. A new epoch proves that
+    // there was such a gap, even if no sample showed it.
     const isGap = isNew || !this.hadQuorum || !model.hasQuorum;
     this.evidence = {
       durationMs: at - (this.startedAt ??= at),

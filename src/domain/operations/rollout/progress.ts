@@ -11,7 +11,7 @@ export interface RolloutRow {
   readonly text: string;
 }
 
-/** A pause in which the servers must stay well before the rollout goes on or ends. */
+/** A pause in which the servers must stay healthy before the rollout goes on or ends. */
 export interface StabilityWatch {
   /** The first changed server. Undefined after the last step, when the whole ensemble is watched. */
   readonly label: string | undefined;

@@ -233,7 +233,8 @@ export function findWayOut(
     return byHand(
       l10n.t('First repair and start server {0} on its new host.', goal.replaced ?? ''),
     );
-  // A resize goes on without a server that it replaces or removes, if that was dead from the start.
+  // A resize doesn't need a server that it replaces, or one that it removes and that was down from
+  // the start.
   const needed = missing.filter(
     (one) => one.id !== goal.replaced && (one.list ?? hasMember(goal.membership, one.id)),
   );
@@ -242,7 +243,7 @@ export function findWayOut(
     const isVoter = needed.some((one) => votesIn(one.list ?? list, one.id));
     if (isResize && goal.method === 'restarts' && isVoter)
       advice.push(describeManualRemoval(state));
-    // A restart starts a server that it names, once that is known to be down.
+    // A rolling restart can start a missing server, but only if it is known to be down.
     return { advice, isByHand: isResize || needed.some(({ status }) => status !== 'down') };
   }
   const odd = name(state.filter((one) => one.list && !isSameList(one.list, goal.membership)));

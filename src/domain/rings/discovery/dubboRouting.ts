@@ -13,7 +13,7 @@ import { addressOf, parameterOf, type ServiceUrl } from '../../applications/dubb
 import { baseName, parentPath, ROOT, type ZPath } from '../../znodes/path';
 import { isDubbo2 } from './dubboReleases';
 
-/** Who takes part in the calls of one ring. */
+/** The Dubbo service, providers and consumers behind one ring. */
 interface Parties {
   readonly service: ZPath;
   /** The providers of every group, version and tag. */

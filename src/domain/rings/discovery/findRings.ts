@@ -56,7 +56,7 @@ export async function findRings(path: ZPath, tree: ApplicationTree): Promise<Rin
 }
 
 /**
- * Settles on one of these rings, and calls `choose` if there are several. Returns undefined if there
+ * Selects one of these rings, and calls `choose` if there are several. Returns undefined if there
  * is none.
  */
 export async function selectRing(

@@ -5,7 +5,9 @@ import type { Placement } from './placement';
 /** More arcs take too long to send and to draw, so the page shows only the shares. */
 const MAX_ARCS = 500_000;
 
-/** Any seed will do that no placement uses, since the result must not depend on the owner. */
+/**
+ * This must differ from every placement's seed, so that the position is independent of the owner.
+ */
 const SCATTER_SEED = 7;
 
 /** Returns a key's position among the arcs, 0 to 1, or undefined if it has none. */

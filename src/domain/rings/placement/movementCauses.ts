@@ -24,7 +24,10 @@ export interface MovementCause {
   readonly kind: CauseKind;
   /** The fraction of the hash space, 0 to 1. */
   readonly moved: number;
-  /** The whole phrase, with its part: `11% from 10.0.2.10`, or `all from …` for a lone cause. */
+  /**
+   * The text to show, including the share: `11% from 10.0.2.10`, or `all from …` if it is the only
+   * cause.
+   */
   readonly text: string;
 }
 

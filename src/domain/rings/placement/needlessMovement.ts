@@ -72,7 +72,7 @@ function tryScalingRingSize(before: Placement, after: Placement): NeedlessMoveFi
   const weightIn = ({ servers }: Placement): number =>
     sumOf(servers, ({ weight = 1, down }) => (down === true ? 0 : weight));
   const fitting = Math.ceil((size * weightIn(after)) / weightIn(before));
-  // With the same total weight, a new size is the purpose of the change.
+  // If the total weight is unchanged, any new ring size is deliberate, so don't suggest undoing it.
   if (fitting === size) return undefined;
   const kept = createPlacement(id, after.servers, { ...after.options, [name]: fitting });
   if (isProblems(kept)) return undefined;
@@ -111,7 +111,7 @@ function tryReusingNames(before: Placement, after: Placement): NeedlessMoveFix |
 
 function tryConsistentHashing(before: Placement, after: Placement): NeedlessMoveFix | undefined {
   const preset = findPreset(after.preset.consistentPreset ?? '');
-  // Another hash scatters the keys on a ring, too.
+  // If the hash function changes, consistent hashing would move the keys too.
   if (preset === undefined || before.hashName !== after.hashName) return undefined;
   const [from, to] = [before, after].map((side) =>
     tryWhatIf(side, { ...EMPTY_WHAT_IF, preset: preset.id }),

@@ -62,7 +62,8 @@ export function compareEnsembles(seen: EnsembleIdentity, known: EnsembleIdentity
   // An ensemble that was rebuilt on the same machines keeps its protection.
   if (members === 'distinctive') return 'same';
   if (members === 'alike') return 'unsure';
-  // Only the data is left, and a tree that shows all of itself would show the known znodes.
+  // Only the znodes are left to compare. If all top-level znodes are readable, the same ensemble
+  // would have the known ones.
   const lacksZnodes = seen.isComplete && (known.oldestZnodes.length > 0 || !known.isComplete);
   return history === 'diverged' || lacksZnodes ? 'different' : 'unsure';
 }

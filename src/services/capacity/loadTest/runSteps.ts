@@ -74,7 +74,7 @@ export async function measureInSteps(
 }
 
 /**
- * Runs steps until the knee is known, or a limit is reached.
+ * Runs steps until the saturation point is found, or a limit is reached.
  * @returns undefined if the test was canceled or a request failed
  */
 export async function searchForKnee(
@@ -103,7 +103,7 @@ export async function searchForKnee(
     if (verdict === 'keptUp' && multiple >= generatorFailedAt) generatorFailedAt = Infinity;
     const step = { multiple, verdict, ...report };
     options.onStepEnd?.(step);
-    // One pause or a cold JVM is not a knee, so a step has to fail twice.
+    // A single failure may come from a pause or a cold JVM, so a step has to fail twice.
     if (verdict !== 'keptUp' && !hasFailedOnce) {
       hasFailedOnce = true;
       continue;

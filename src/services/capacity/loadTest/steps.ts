@@ -78,7 +78,8 @@ const IN_FLIGHT = { seconds: 0.5, min: 16, max: 5000, bytes: 16e6 };
  */
 export function sizeStep(mix: RequestMix, multiple: number, usualSeconds: number): StepLoad {
   const probe = Math.min(PROBE.perSecond, PROBE.bytesPerSecond / mix.writeBytes);
-  // The probe shrinks below half of the peak, or stepping down would not lower the load.
+  // Below half of the peak, scale down the extra writes that measure latency too, or a lower step
+  // wouldn't lower the load.
   const writes =
     mix.writesPerSecond > 0
       ? Math.max(multiple * mix.writesPerSecond, probe * Math.min(1, 2 * multiple))

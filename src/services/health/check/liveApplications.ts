@@ -90,7 +90,8 @@ export class LiveApplications implements Disposable {
       compute: async (source) => {
         const probe = (): ReturnType<typeof source.probe> => source.probe(path);
         const result = await describeZnode(path, source, this.context, probe);
-        // A hidden value or our own limit is no fault of the znode, so the row stays plain.
+        // A hidden value or our own read limit isn't a problem with the znode, so the row isn't
+        // marked.
         const isRefused = source.isIncomplete && result.description?.status === 'unknown';
         const shown = isRefused ? undefined : result.description;
         return { ...result, description: shown && source.hasReadValue ? redact(shown) : shown };

@@ -78,7 +78,7 @@ export class Members {
       isTls: tls !== undefined,
       addressMap,
     });
-    // Clients use every address in the connect string, so one that is no member matters too.
+    // Clients use every address in the connect string, so include those that aren't members.
     const strangers = this.connectStringServers.filter(
       ({ address }) =>
         !this.aliases.has(address) && !members.some((one) => one.address === address),
@@ -265,7 +265,10 @@ export class Members {
     );
   }
 
-  /** Returns the ID of the member at an address: NaN for a stranger, undefined if it won't say. */
+  /**
+   * Returns the ID of the member at an address: NaN if the server isn't a member, and undefined if
+   * it doesn't report its ID.
+   */
   private async identify(
     server: KnownServer,
     members: readonly ConfiguredMember[],

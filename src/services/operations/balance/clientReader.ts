@@ -160,7 +160,7 @@ export async function readTimed<T>(
   for (let count = 1; count < MAX_ATTEMPTS; count++) {
     if (best.ms <= MAX_ROUND_TRIP_MS || !mayRepeat(best.value)) break;
     const next = await attempt();
-    // A repeat that may not itself be repeated has failed.
+    // If the retry failed, keep the best earlier result.
     if (!mayRepeat(next.value)) break;
     if (next.ms < best.ms) best = next;
   }

@@ -199,7 +199,8 @@ class Run {
   }
 
   private get batchSize(): number {
-    // These are trials, so a wrong assumption costs at most one session.
+    // Close one connection at a time at first, so that a wrong assumption costs at most one
+    // session.
     if (this.closed === 0 || this.unproven.size > 0) return 1;
     const share = Math.ceil(0.05 * allClients(this.start).length);
     return this.options.batchSize ?? Math.min(50, Math.max(5, share));

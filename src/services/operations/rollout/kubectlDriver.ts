@@ -77,7 +77,8 @@ export class KubectlDriver implements RolloutDriver {
     const { name, pod } = slot;
     // Kubernetes keeps starting a pod by itself, but only with the template that it came from.
     if (step.action === 'restart' || isPodOutdated(slot)) {
-      // A failing tunnel looks like a stopped server, whose absence the planner has not weighed.
+      // A failing tunnel makes a running server look stopped, and the planner hasn't checked that
+      // stopping it is safe.
       if (step.action === 'start' && isPodRunning(pod))
         throw new UserError(l10n.t('The pod {0} is running but not responding.', name));
       // An eviction shows here before it shows on the servers.

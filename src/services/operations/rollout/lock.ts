@@ -23,7 +23,7 @@ const ATTEMPT_MS = 4_000;
 const RETRY_MS = 200;
 const READ_ACL = [{ scheme: 'world', id: 'anyone', permissions: PERMISSIONS.read }];
 
-/** The failures that another attempt may not have. */
+/** Errors that may go away on a retry. */
 const TRANSIENT: ReadonlySet<ZkErrorCode> = new Set([
   'ConnectionLoss',
   'OperationTimeout',

@@ -22,8 +22,8 @@ export interface RolloutOptions {
   /** The time limit for each step. Defaults to five minutes. */
   readonly stepTimeoutMs?: number | undefined;
   /**
-   * How long the first changed server, and at the end the whole ensemble, must stay well. Defaults
-   * to a minute.
+   * How long the first changed server, and at the end the whole ensemble, must stay healthy.
+   * Defaults to a minute.
    */
   readonly stableMs?: number | undefined;
   /**

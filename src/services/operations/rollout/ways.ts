@@ -12,7 +12,7 @@ export type RolloutWay =
   | { readonly kind: 'kubectl'; readonly pods: PodGroup }
   | { readonly kind: 'guided' | 'command' };
 
-/** A rehearsal should show the watch, but not wait a minute for it. */
+/** Long enough for a rehearsal to show the stability check, without the usual wait of a minute. */
 const OWN_STABLE_MS = 3_000;
 
 /**

@@ -129,7 +129,7 @@ export function recheckBeforeWrites(
     }
     dueAt = performance.now() + intervalMs;
   };
-  // The user has accepted the worst already.
+  // The user has already accepted data loss, so another check can't find anything worse.
   if (hazards.some(({ severity }) => severity === 'dataLoss')) return () => check;
   return () => {
     if (performance.now() < dueAt) return check;

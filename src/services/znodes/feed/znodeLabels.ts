@@ -28,7 +28,7 @@ export function mayReadValue(
 ): boolean {
   if (access() === 'none' || stat.dataLength === 0 || stat.dataLength > MAX_REGISTRATION_BYTES)
     return false;
-  // A service may well be called `auth`, and its address is no secret.
+  // A service may be named `auth`, but its address isn't a secret.
   if (isEphemeral(stat) && isRingPath(parentPath(path) ?? ROOT)) return true;
   return !isSecretName(chroot + path) && (access() === 'values' || isEphemeral(stat));
 }

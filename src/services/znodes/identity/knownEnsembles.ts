@@ -112,7 +112,10 @@ export class KnownEnsembles {
     return Promise.all(updated);
   }
 
-  /** Makes an identity the connection's own, and keeps the other ensembles as its rivals. */
+  /**
+   * Records an identity as the connection's current ensemble, and keeps the other ensembles that it
+   * has reached in `rivals`.
+   */
   private adopt(
     profile: ConnectionProfile,
     identity: EnsembleIdentity,

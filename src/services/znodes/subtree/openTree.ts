@@ -74,7 +74,9 @@ export interface SavedTree {
   readonly origin?: ZPath | undefined;
 }
 
-/** A file that is no export and can't be split into keys. It can still be the value of one znode. */
+/**
+ * A file that isn't an export and can't be split into keys. It can still be the value of one znode.
+ */
 export class OrdinaryFileError extends UserError {}
 
 /** Opens any file as a single znode, whose value it is. Rejects if it has more than `maxBytes`. */

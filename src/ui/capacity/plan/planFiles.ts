@@ -66,7 +66,7 @@ export class WorkspaceFolder implements PlanFolder {
   }
 }
 
-/** Stands in if no folder is open. A plan stays untitled, and saving puts it in the home folder. */
+/** Used when no folder is open. A plan stays untitled, and saving puts it in the home folder. */
 export class UntitledFolder implements PlanFolder {
   readonly name = homedir();
 

@@ -239,7 +239,8 @@ export async function startRollout(services: Services, choices: RolloutChoices):
           ...(rest.length > 0 && { only: rest.map(String) }),
         }),
       afterwards: confirmed && own && (() => own.afterResize(confirmed)),
-      // A server that has lost its quorum may be read-only, which is no reason to leave it that way.
+      // Only a read-only connection stops the rollout. A server may be read-only because it has
+      // lost its quorum, which the rollout can restore.
       checkWritable() {
         if (session.writer.refusal === 'readOnlyConnection')
           requireWritable(session.writer, profile);

@@ -21,7 +21,7 @@ export function createSandboxHost({ extensionUri, treeSelection }: Services): Sa
   return {
     workerFile: vscode.Uri.joinPath(extensionUri, 'dist/sandbox.js').fsPath,
     showView: async () => {
-      // An open progress box keeps the keyboard, for the Enter that it may ask for.
+      // An open progress box keeps the focus, because it may still ask a question.
       const options = { preserveFocus: currentTurn().box !== undefined };
       const show = () => executeCommand(`${Views.connections}.focus`, options);
       if (mayTakeFocus()) await show();

@@ -5,14 +5,20 @@ import { Emitter } from '../../../base/event';
 const TICK_MS = 20;
 /** Longer than VS Code's debounce, so that each event takes effect at once. */
 const EVENT_GAP_MS = 250;
-/** Between two refreshes of an expanded row. VS Code can drop a click on rows that it redraws. */
+/**
+ * The minimum time between two refreshes of an expanded row. VS Code can drop a click on rows that
+ * it redraws.
+ */
 const ROW_GAP_MS = 500;
 /** The same for a busy row: one that `fireChanged` has refreshed `BUSY_STREAK` times in a row. */
 const BUSY_GAP_MS = 2_000;
 const BUSY_STREAK = 5;
 /** Ends a streak. Longer than the period at which the cache polls a znode that is too busy to watch. */
 const CALM_MS = 3_000;
-/** After an answer to `getChildren`, so that it reaches the window before the next refresh. */
+/**
+ * The delay after an answer to `getChildren`, so that it reaches the window before the next
+ * refresh.
+ */
 const QUIET_MS = 50;
 const MAX_LOAD_MS = 500;
 /** How long a busy window may take to act on an event. */

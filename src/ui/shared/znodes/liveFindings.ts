@@ -43,7 +43,7 @@ export class LiveFindings extends DisposableOwner {
     const followed = findings.filter(
       ({ system, severity }) => system !== 'zookeeper' && severity !== 'info',
     );
-    // The tree follows only so many znodes, so every finding's first one goes first.
+    // The tree follows a limited number of znodes, so start with the first znode of each finding.
     const first = followed.flatMap(({ paths }) => paths.slice(0, 1));
     const paths = [...first, ...followed.flatMap((finding) => finding.paths.slice(1))];
     this.followed.fire({ connectionId, paths: preferred ? [preferred, ...paths] : paths });

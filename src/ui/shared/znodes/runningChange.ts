@@ -1,5 +1,5 @@
-// Accepted work has no box, so the user can press Ctrl+Z before it has been written. That key means
-// the running change, not the one before it.
+// A confirmed change runs in the background, so the user can press Ctrl+Z before it has been
+// written. That must undo the running change, not the one before it.
 
 import { currentTurn, type Turn } from '../host/turn';
 

@@ -14,7 +14,10 @@ export interface SaveFacts {
   readonly seen: BaseVersion | 'deleted' | undefined;
 }
 
-/** Predicts a conflict or broken syntax. This only decides whether the save starts with a box. */
+/**
+ * Predicts a conflict or broken syntax. This only decides whether the save starts with a progress
+ * box.
+ */
 export async function expectsQuestion(facts: SaveFacts): Promise<boolean> {
   const { path, text, base, baseText = '', merged, seen } = facts;
   if (!base || seen === 'deleted') return true;

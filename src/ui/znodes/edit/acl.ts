@@ -368,7 +368,7 @@ async function addEntry(
   const id = await askId(editing, kind);
   const scheme = kind === 'password' || kind === 'hash' ? 'digest' : kind;
   const duplicate = acl.find((entry) => entry.scheme === scheme && entry.id === id);
-  // Anyone doesn't count as an administrator, because removing it is the usual next step.
+  // `world:anyone` doesn't count as an administrator, because removing it is the usual next step.
   const isAdministered = hasAdministrator(acl.filter((other) => !isAnyone(other)));
   const suggested = isAdministered || kind === 'world' ? PERMISSIONS.read : ALL_PERMISSIONS;
   const entry = duplicate ?? { scheme, id, permissions: suggested };

@@ -18,7 +18,7 @@ export interface JournalRow {
 export interface SeenRow {
   readonly kind: 'seen';
   readonly id: string;
-  /** For a group, its first event. For a fold, its newest. */
+  /** The first event of a group, or the newest event if `isFold` is set. */
   readonly event: FeedEvent;
   /** Whether the row only holds the earlier rows of a busy source. */
   readonly isFold?: boolean;

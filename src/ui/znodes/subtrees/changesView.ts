@@ -77,7 +77,7 @@ export class ChangesView extends DisposableOwner implements vscode.TreeDataProvi
 
   /**
    * Opens the view at once, and fills it when the comparison ends.
-   * @param mayAsk whether a question may follow, so that a box waits and has the keyboard
+   * @param mayAsk whether a question may follow, in which case a progress box keeps the focus
    * @returns false if the user has closed or replaced the comparison in the meantime
    */
   async show(comparison: Comparison, { mayAsk = false } = {}): Promise<boolean> {

@@ -58,7 +58,7 @@ export class Branch implements Disposable {
     return this.list === undefined;
   }
 
-  /** Whether `update` has a listing, or its failure, to work with. */
+  /** Whether the first attempt to list the children has finished, successfully or not. */
   get isListed(): boolean {
     return this.unlisted !== undefined;
   }

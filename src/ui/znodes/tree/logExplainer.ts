@@ -101,7 +101,7 @@ export class LogExplainer extends DisposableOwner {
     const isLocated = located?.path !== undefined || clues.error !== undefined;
     const rest = isLocated ? known : report.findings;
     if (located && excerpt !== undefined && rest.length === 0) return ui.notify(located.notice);
-    // A stack trace's file paths and URLs are no znodes, so not finding them isn't worth a note.
+    // A stack trace's file paths and URLs aren't znodes, so not finding them isn't worth a note.
     const note = isLocated ? located?.notice.message : undefined;
     return this.show(sources, report, note, isChecked);
   }
@@ -244,7 +244,8 @@ async function locateError(
   );
   const { path, foundBy } = explanation;
   inBackground(() => findings.follow(connectionId, explanation.findings, path));
-  // The explanation must not wait for the tree, or lose the keyboard to it.
+  // Reveal in the background, so that the tree neither delays the explanation nor takes the focus
+  // from it.
   if (path)
     inBackground(() => view.reveal({ connectionId, path })).catch((error: unknown) =>
       services.log.error('reveal', error),
@@ -274,7 +275,7 @@ function search(
   const finder = new ZnodeFinder(client, searchBudget(profile), signal);
   const rateLimiter = new RateLimiter({ perSecond: services.perSecond(profile), signal });
   const listEphemerals = async (sessionId: bigint): Promise<readonly ZPath[]> => {
-    // A past state has no servers to ask, and live ones may refuse.
+    // A data folder has no servers to query, and live servers may refuse the query.
     const sampler =
       profile?.origin === 'dataFolder' ? undefined : (await services.samplers.get()).of(session.id);
     if (sampler && !sampler.latest) await sampler.sampleNow();

@@ -31,7 +31,7 @@ import type { SessionRows } from './sessionRows';
 import type { TreeSources } from './sources';
 import { renderZnode } from './znodeItem';
 
-/** How long a read may take before its folder says so. */
+/** How long a read may take before its folder is marked as waiting for the server. */
 const OVERDUE_MS = 2_000;
 /** How often a busy list is sorted, and the stats of its new rows are read. */
 const RELIST_MS = 250;
@@ -243,7 +243,7 @@ export class ConnectionsProvider implements vscode.TreeDataProvider<TreeNode>, D
   markOverdue(): void {
     const nodes = this.sessions
       .all()
-      // A connection that is down says so itself.
+      // A connection that is down already shows that in its own row.
       .filter(({ client }) => client.state.kind === 'connected')
       .flatMap(({ id, model }) =>
         [...model.findOverdue(OVERDUE_MS)].flatMap((path) => this.nodes.find(id, path) ?? []),
@@ -336,7 +336,7 @@ export class ConnectionsProvider implements vscode.TreeDataProvider<TreeNode>, D
     return this.branches.get(idOf(node.parent))?.details;
   }
 
-  /** Goes by the path too, so that a registry offers its hash ring before it is expanded. */
+  /** Also checks the path, so that a registry offers its hash ring before it is expanded. */
   private hasServers(node: BranchNode): boolean {
     if (node.kind === 'connection') return false;
     if (this.getSiblingDetails(node)?.isRegistry(baseName(node.path))) return true;

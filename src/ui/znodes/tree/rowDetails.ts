@@ -206,12 +206,13 @@ export class RowDetails {
     const isSecret = isSecretName(this.sources.chroot + path);
     const isInstance = ADDRESS_IN_VALUE.has(this.kind);
     const isRegistered = isRingPath(this.path) && mayReadValue(path, stat, this.sources);
-    // A service may well be called `auth`, and its address is no secret.
+    // A service may be named `auth`, but its address isn't a secret.
     const mayBeCurator =
       (UUID.test(name) || isRegistered) &&
       dataLength > MAX_SHORT_BYTES &&
       (this.kind === 'curator' || !isSecret) &&
-      // A service's settings must not use up the tries for its live instances.
+      // Read a registry's ephemeral znodes even after `MAX_MISSES`, because the misses may have
+      // been the service's settings.
       (this.hasInstances || this.misses < MAX_MISSES || (isRegistered && isEphemeral(stat)));
     if (isInstance || mayBeCurator) {
       return dataLength <= MAX_REGISTRATION_BYTES ? 'address' : undefined;

@@ -58,7 +58,8 @@ export class ConnectionsView extends DisposableOwner {
         dragAndDropController: znodeDragAndDrop,
       }),
     );
-    // A reveal waits for all refreshes. This one then fails, before it reaches the window.
+    // VS Code delays a reveal until all refreshes have finished, so revealing an item that doesn't
+    // exist waits for them without changing the view.
     provider.refresher.whenIdle = () => this.tryReveal(NO_ITEM, EXPAND);
     this.store.add(
       this.view.onDidChangeSelection(({ selection }) => {
@@ -137,7 +138,7 @@ export class ConnectionsView extends DisposableOwner {
   /** Loads a znode's row and scrolls to it, even if paging, a filter or an ACL hides it. */
   private async load({ connectionId, path }: ZnodeLocation): Promise<TreeNode | undefined> {
     const node = await this.provider.pinPath(connectionId, path);
-    // Showing the view could replace one that has the keyboard.
+    // Showing the view could replace one that has the focus.
     if (!node || !(this.view.visible || mayTakeFocus())) return undefined;
     const { refresher } = this.provider;
     await this.tryReveal(node, { select: false, focus: false });
@@ -159,7 +160,7 @@ export class ConnectionsView extends DisposableOwner {
     this.leftBehind = toZnodeLocation(await readFocusedRow());
     this.selecting = node;
     await this.tryReveal(node, { select: true, focus: false });
-    // No event names the row if it was selected already, or during a refresh.
+    // VS Code fires no selection event for the row if it was already selected, or during a refresh.
     const selected = await this.readSelected();
     if (this.selecting !== node) return;
     this.selecting = undefined;
@@ -276,7 +277,7 @@ export class ConnectionsView extends DisposableOwner {
       // The user has collapsed its parent since.
       if (node?.kind === 'znode' && !this.provider.isOpen(node.parent)) return;
       if (node) await this.expand(node);
-      // The rest follows when the view is back.
+      // The remaining rows are expanded when the view becomes visible again.
       if (node && !this.view.visible && !this.provider.isOpen(node))
         return void this.expanded.delete(connectionId);
     }

@@ -17,7 +17,8 @@ export interface RowFacts {
 /** Lists the phrases after a znode's name, most important first, since a side bar cuts off the rest. */
 export function listRowPhrases(row: RowFacts): string[] {
   const { detail, mark } = row;
-  // A row that reports a problem itself says more than a finding's short title.
+  // If the row's description already reports a problem, it is more specific than the finding's
+  // short title.
   const finding = detail?.status === 'problem' ? undefined : mark?.own;
   const problem = finding?.shortTitle ?? [];
   // The icon already warns, so only an error may push aside facts such as a lock's holder.

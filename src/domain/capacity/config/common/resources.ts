@@ -1,4 +1,4 @@
-// What one server takes of the plan's machine.
+// Divides the planned machine's memory, cores and disk for one server.
 
 import { bytes, GIB, MIB, short } from '../../../common/numbers';
 import { allocatableCores, containerMemory } from '../../ensemble/allocatable';

@@ -25,7 +25,7 @@ function mergeText(now: string, text: string, how: ConfigFile['merge']): string 
       return mergeVariables(now, text);
     case 'whole':
       if (now.trim() === text.trim()) return now;
-      // If the edits all carry over, only the hash changes.
+      // An edited file can be replaced if it differs from the new text only in its hash.
       return isUnedited(now) || withoutHash(now) === withoutHash(text) ? text : undefined;
   }
 }

@@ -182,7 +182,8 @@ const NGINX_KEYS = '# What your keys are: this variable, or any other.';
 
 /**
  * Generates a twemproxy (nutcracker) pool. A server name, if present, is hashed instead of the
- * address. `server_connections` is no limit, and stays 1: with more, a get can overtake a set.
+ * address. `server_connections` isn't a connection limit, and stays 1: with more, a get can
+ * overtake a set.
  */
 function writeTwemproxy(pool: CheckedPool): string {
   const { options, preset, servers } = pool;

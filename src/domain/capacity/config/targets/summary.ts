@@ -59,7 +59,7 @@ export function summary(
   const compose = options.containerText('compose', 'docker-compose.yml');
   const kubernetes = options.containerText('kubernetes', 'kubernetes.yml');
   const part = (lines: readonly string[]) => (lines.length > 0 ? ['', ...lines] : []);
-  // A window without a folder has no other way to the files.
+  // Link to the files, because the Explorer doesn't show them if no folder is open.
   const links = Object.entries({
     'zoo.cfg': mergedCfg,
     'java.env': targets.has('java') || existing.has('java.env'),

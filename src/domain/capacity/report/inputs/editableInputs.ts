@@ -244,7 +244,7 @@ export function getInitialValue(where: string): unknown {
     );
   }
   const field = fieldAt(path);
-  // An open input's default would show as an empty box.
+  // The default of such an input means "unspecified", which would show as an empty field.
   if (field?.kind === 'number' && field.isOpen) return field.typical?.[0] ?? 0;
   // Required inputs have no default.
   if (field?.kind === 'number')

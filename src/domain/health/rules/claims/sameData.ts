@@ -133,7 +133,7 @@ function hasSameCount(
   const { excess: latest = 0 } = misses.at(-1) ?? {};
   const repeats = misses.filter(({ excess }) => excess * latest > 0);
   const isAtRest = repeats.length > 1 && repeats.at(-1)?.zxid === repeats.at(-2)?.zxid;
-  // A single write in between is the likeliest accident.
+  // A difference of one is most likely a concurrent write, so it has to last longer.
   const patience = SUSTAINED_SAMPLES * (Math.abs(latest) === 1 ? 3 : 1);
   if (isAtRest || repeats.length > patience) return false;
   if (lastMatch >= 0) return true;

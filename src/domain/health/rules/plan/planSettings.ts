@@ -226,7 +226,7 @@ export const HEAP_SLACK = 0.1;
 
 function heapSetting({ computed }: PlanFacts): Setting {
   const { size, isStated, needed, recommended } = computed.sizing.machine.heap;
-  // A plan that records too small a heap is no target for the servers.
+  // If the plan's own heap is too small, compare the servers with the recommended size.
   const planned = size < needed ? recommended : size;
   const isEnough = (actual: number): boolean => actual >= (1 - HEAP_SLACK) * needed;
   return {

@@ -160,7 +160,7 @@ export function lastElection(samples: readonly EnsembleSample[]): Election | und
     const leader = findLeader(sample);
     if (leader === undefined) continue;
     const server = sampleOf(memberAt(sample, leader));
-    // Its epoch says nothing about an ensemble at the same address.
+    // A standalone server's epoch says nothing about an ensemble at the same address.
     if (server?.role === 'standalone') continue;
     const epoch = reportedEpoch(server) ?? known?.epoch;
     const isNewEpoch = known?.epoch !== undefined && epoch !== undefined && epoch > known.epoch;

@@ -70,7 +70,7 @@ export function findPauses(samples: readonly EnsembleSample[], member: MemberSam
         ]
       : [];
   });
-  // Where the monitor was running, it knows better: the network may have caused the silence.
+  // Prefer the pause monitor where it was running, because the network can also cause silence.
   const isMonitored = ({ at }: Pause): boolean =>
     steps.some(({ from, to }) => from.at < at && at <= to.at);
   const silences = findSilences(samples, member).filter((pause) => !isMonitored(pause));

@@ -49,7 +49,7 @@ export async function scanAcls(
   for await (const { path, stat, acl: currentAcl, error } of readTree(client, root, {
     rateLimiter,
     acl: true,
-    // They are temporary, and other rollouts must be able to read them.
+    // The rollout lock is temporary, and other rollouts must be able to read it.
     isExcluded: (found) => found === ROLLOUT_LOCK,
   })) {
     znodes++;

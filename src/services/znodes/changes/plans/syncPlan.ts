@@ -46,7 +46,8 @@ export async function planSync(
   for (const { path: below, left, right, data, acl, kind, isUnsure } of differences) {
     const path = rebasePath(below, ROOT, top);
     if (isServerManaged(path)) {
-      // Sources normally lack these znodes, which is no request to delete them.
+      // Sources normally lack these znodes, so their absence doesn't mean that they should be
+      // deleted.
       if (left) refused.push({ path, why: 'system' });
       continue;
     }

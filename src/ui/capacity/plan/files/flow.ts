@@ -66,7 +66,8 @@ async function reviewAndWrite(
   for (const change of found.changes) {
     if (change.kind !== 'edited') continue;
     await show([change]);
-    // The other files alone could advance a resize without its steps.
+    // If the user declines, write nothing. Writing only the other files could skip a stage of a
+    // resize.
     if (!(await askToOverwrite(change.path, header.title, ui))) return;
     await checkWritable(change);
     pending.push({ ...change, kind: 'changed' });

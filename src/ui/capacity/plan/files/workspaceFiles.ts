@@ -66,7 +66,10 @@ export class WorkspaceFiles implements ConfigFolder, vscode.Disposable {
     return this.preview.show(changes);
   }
 
-  /** If it is late, the summary opens beside the active editor, which keeps the keyboard. */
+  /**
+   * Opens the summary. If the command may no longer take the focus, it opens beside the active
+   * editor.
+   */
   async showSummary(path: string): Promise<void> {
     const beside = { viewColumn: vscode.ViewColumn.Beside, preserveFocus: true };
     const options = { preview: false, ...(!mayTakeFocus() && beside) };

@@ -62,7 +62,7 @@ async function saveIfUntitled(
         preview: false,
         preserveFocus: true,
       });
-      // Closing an editor has taken the keyboard from the box.
+      // Closing the editor took the focus from the progress box, so give it back.
       await commands.executeCommand('workbench.action.focusQuickOpen');
     },
     { keepsBox: true },

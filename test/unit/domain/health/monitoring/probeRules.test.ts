@@ -56,7 +56,7 @@ it.each([
   expect(seemsSlow(server(0, first, 100), server(2_000, second, 100 + replies))).toBe(expected);
 });
 
-it('notices a load balancer, and keeps the stranger behind it', () => {
+it('detects a load balancer, and reports the server from another ensemble behind it', () => {
   const stranger = opened(7n, listOf(7));
   const known = new Map([['s1', opened(1n)]]);
   expect(judgeProbe('lb', [opened(1n), stranger, opened(2n)], known)).toEqual({

@@ -190,7 +190,7 @@ describe('limits', () => {
       await client.setData(at('/service/db/leader'), Buffer.from(`pg${i}`));
       await settle(100);
     }
-    // These leaders are no members, so the watch stays on during one wait for a handover.
+    // These leaders aren't members, so the watch stays on during one wait for a handover.
     expect(client.requests.filter((request) => !request.startsWith('setData')).length).toBeLessThan(
       80,
     );
