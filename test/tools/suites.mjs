@@ -43,6 +43,7 @@ export const UI_FEATURES = [
   'subtrees',
   'terminal',
   'tree',
+  'tutorial',
   'welcome',
 ];
 

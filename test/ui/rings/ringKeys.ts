@@ -11,7 +11,7 @@ const KEYS = Array.from({ length: 100 }, (_, i) => `test_key_${i}`);
 const SERVERS = ['server1', 'server2', 'server3'];
 
 /** Page script that maps each colored dot's key to the server with that color in the table. */
-const COLORED_DOTS = `(() => {
+export const COLORED_DOTS = `(() => {
   const servers = new Map([...document.querySelectorAll('table.servers .swatch')].map(
     (swatch) => [getComputedStyle(swatch).backgroundColor, swatch.closest('tr').dataset.address],
   ));
@@ -41,7 +41,7 @@ const compareShapes = (file: string): string => `(() => {
 })()`;
 
 /** Places the keys as *Plain ring* does by default, without any of the product's code. */
-function findOwners(servers: readonly string[]): Record<string, string | undefined> {
+export function findOwners(servers: readonly string[]): Record<string, string | undefined> {
   const hash = (text: string): number => createHash('md5').update(text).digest().readUInt32LE();
   const points = servers
     .flatMap((server) =>

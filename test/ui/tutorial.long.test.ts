@@ -1,0 +1,218 @@
+/**
+ * Follows the manual's tutorial. In its text, *labels* are clicked, `code` is typed or names a file,
+ * and “quotes” and tables are read from the page. A step fails if it skips any of these.
+ */
+import { readFileSync } from 'node:fs';
+import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { COLORED_DOTS, findOwners } from './rings/ringKeys';
+import { cleanUpAfterFailures } from './support/failures';
+import { openWorkbench } from './support/openWorkbench';
+import type { Workbench } from './support/workbench';
+
+const SECTIONS = readFileSync('media/docs/tutorial.md', 'utf8')
+  .split(/^## \d\. /m)
+  .slice(1);
+const SERVERS = ['server1', 'server2', 'server3'];
+const OWNERS = findOwners(SERVERS);
+const OWNERS_AFTER = findOwners(['server1', 'server2']);
+
+/** With a hundred keys, the count is also a percentage. */
+const countKeys = (owners: typeof OWNERS, server: string): number =>
+  Object.values(owners).filter((owner) => owner === server).length;
+
+/** Page script that returns a table's rows, each with its cells' texts by column title. */
+const readTable = (selector: string): string => `(() => {
+  const [titles, ...rows] = [...document.querySelectorAll('${selector} tr')].map((row) =>
+    [...row.cells].map((cell) => (cell.querySelector('.title, .name') ?? cell).textContent.trim()));
+  return rows.map((cells) => Object.fromEntries(cells.map((text, at) => [titles[at], text])));
+})()`;
+
+describe('the tutorial', { tags: 'tutorial', timeout: 300_000 }, () => {
+  let workbench: Workbench;
+  let section: string;
+  /** The section's labels, code and quotes that the test has yet to use, in order. */
+  let marked: string[];
+  const titles: string[] = [];
+
+  beforeAll(async () => {
+    const workspace = await mkdtemp(join(tmpdir(), 'zkw-tutorial-'));
+    const viewport = { width: 1400, height: 900 };
+    workbench = await openWorkbench({ workspace, viewport, painted: false });
+    return () => workbench.close().finally(() => rm(workspace, { recursive: true }));
+  }, 300_000);
+  cleanUpAfterFailures(() => workbench);
+
+  function step(title: string, follow: () => Promise<void>): void {
+    const number = titles.push(title);
+    it(title, async () => {
+      section = SECTIONS[number - 1] ?? '';
+      marked = (section.match(/\*[^*]+\*|`[^`]+`|“[^”]+”/g) ?? []).map((text) => text.slice(1, -1));
+      await follow();
+      expect(marked).toEqual([]);
+      await workbench.screenshot(`tutorial-${number}`);
+    });
+  }
+
+  /** Returns the tutorial's next label, code or quote, which must contain `expected`. */
+  function next(expected: string): string {
+    const text = marked.shift() ?? '';
+    expect(text).toContain(expected);
+    return text;
+  }
+
+  const page = () => workbench.webview();
+  const evaluate = (script: string) => page().locator('body').evaluate(script);
+  const click = (name: string) => page().getByRole('button', { name, exact: true }).click();
+  const toggle = (title: string) => page().locator('summary', { hasText: title }).click();
+  const see = (text: string) => page().getByText(text).filter({ visible: true }).first().waitFor();
+  const clickBesideTabs = (name: string) =>
+    workbench.page.locator('.editor-actions').getByRole('button', { name }).click();
+
+  /** Expects the rows of the section's table on the page, and returns their cells. */
+  async function seeTable(selector: string): Promise<string[][]> {
+    const lines = section.match(/(?<=^\| ).*(?= \|$)/gm) ?? [];
+    const [columns = [], ...rows] = lines.map((line) => line.split(' | '));
+    const expected = rows.map((cells): unknown =>
+      expect.objectContaining(Object.fromEntries(columns.map((title, at) => [title, cells[at]]))),
+    );
+    await expect
+      .poll(() => evaluate(readTable(selector)))
+      .toEqual(expect.arrayContaining(expected));
+    return rows;
+  }
+
+  async function create(parent: string[], command: string, name: string): Promise<void> {
+    const { quickInput } = workbench;
+    await workbench.contextMenu(await workbench.rowByPath(...parent), command);
+    await quickInput.title('New Znode in');
+    await quickInput.fill(name);
+    await quickInput.accept();
+    await quickInput.title('(2/2)');
+    await quickInput.accept();
+    await workbench.rowByPath(...parent, name);
+  }
+
+  step('Register three servers', async () => {
+    await workbench.run(next('Start Sandbox'));
+    await workbench.row('inventory-1').waitFor();
+    const connection = next('Sandbox');
+    const command = next('New Znode');
+    await create([connection], command, next('cache'));
+    for (const server of SERVERS) await create([connection, 'cache'], command, next(server));
+  });
+
+  step('Place a hundred keys', async () => {
+    const folder = await workbench.rowByPath('Sandbox', next('cache'));
+    await workbench.contextMenu(folder, next('Show Hash Ring'));
+    await toggle(next('Many keys'));
+    await page()
+      .locator('#key-source')
+      .selectOption({ label: next('From a pattern') });
+    const pattern = page().locator('#key-pattern');
+    await expect.poll(() => pattern.inputValue()).not.toBe('');
+    await pattern.fill(next('test_key_'));
+    await pattern.press('Enter');
+    // The pointer must not come to rest on a server, which would gray the others' keys.
+    await page().locator('h1').hover();
+    await see(next(`server3 gets ${countKeys(OWNERS, 'server3')}%`));
+    await see(next('Hypothetical'));
+    await expect.poll(() => evaluate(COLORED_DOTS)).toEqual(OWNERS);
+  });
+
+  step('Lose a server', async () => {
+    const row = await workbench.rowByPath('Sandbox', 'cache', next('server3'));
+    await workbench.contextMenu(row, next('Delete'));
+    await workbench.quickInput.confirm();
+    const moved = Object.entries(OWNERS_AFTER).filter(([key]) => OWNERS[key] === 'server3');
+    await see(next(`${moved.length}% of 100 keys`));
+    await expect.poll(() => evaluate(COLORED_DOTS)).toEqual(Object.fromEntries(moved));
+    await workbench.screenshot('tutorial-3-moved');
+    await create(['Sandbox', 'cache'], 'New Znode…', next('server3'));
+    await expect.poll(() => evaluate(COLORED_DOTS)).toEqual(OWNERS);
+  });
+
+  step('Compare strategies', async () => {
+    await toggle(next('Many keys'));
+    await toggle(next('Compare strategies'));
+    await click(next('Compare'));
+    const [ring] = await seeTable('.strategies');
+    const most = countKeys(OWNERS, 'server3');
+    expect(ring).toEqual(['Plain ring', `${(most * SERVERS.length) / 100}×`, `${most}%`]);
+  });
+
+  step('Add a request rate', async () => {
+    const { quickInput } = workbench;
+    const { keyboard } = workbench.page;
+    const name = 'ring.zkring.json';
+    const file = join(workbench.workspace, name);
+    await click(next('Export'));
+    await quickInput.pick(next('Ring file'));
+    await quickInput.saveFile(name, file);
+    await clickBesideTabs(next('Show as Text'));
+    await workbench.editor(name).locator('.view-line', { hasText: /^\{$/ }).click();
+    await keyboard.insertText(next('"arrivals": 240, "parallel": 2, "service": 60'));
+    await keyboard.press('Control+S');
+    await expect.poll(() => readFile(file, 'utf8')).toContain('"rates"');
+    await clickBesideTabs(next('Show Hash Ring'));
+
+    const utilization = (keys: number): string => `${(keys * 240) / (2 * 60)}%`;
+    const expected = ['server3', 'server1', 'server2'].map((server) => {
+      const keys = countKeys(OWNERS, server);
+      return [server, `${keys}%`, utilization(keys)];
+    });
+    expect(await seeTable('table.servers')).toEqual(expected);
+    await click(`${next('Remove')} server3 (preview only)`);
+    await see(next(`up to ${utilization(countKeys(OWNERS_AFTER, 'server1'))}`));
+  });
+
+  step('Size the servers', async () => {
+    const { quickInput } = workbench;
+    await workbench.run(`ZooKeeper: ${next('Plan Capacity')} (Sizing Wizard)…`);
+    for (const [at, answer] of ['cache', 'Machines', 'maintenance', 'Create'].entries()) {
+      await quickInput.title(`Plan Capacity (${at + 1}/4)`);
+      await quickInput.pick(next(answer));
+    }
+    await workbench.tab('cache.zkplan.json').waitFor();
+    await expect.poll(() => workbench.page.locator('iframe.webview:visible').count()).toBe(1);
+    await see(next('requests/s'));
+    await see(next('ZooKeeper'));
+    await workbench.screenshot('tutorial-6-plan');
+    await click(next('Write Config Files'));
+    await quickInput.pick(next('Trusted network'));
+    await quickInput.title('Write Config Files (2/3)');
+    await quickInput.fill(next('zk5'));
+    await quickInput.accept();
+    await quickInput.title('Write Config Files (3/3)');
+    await quickInput.pick(next('proxy'));
+    await expect.poll(() => quickInput.active()).toMatch(/Write \d+ files/);
+    await quickInput.accept();
+    await workbench.page.locator('.tab', { hasText: 'PLAN.md' }).waitFor();
+    const folder = join(workbench.workspace, next('.zkconfig'));
+    expect(await readFile(join(folder, next('zoo.cfg')), 'utf8')).toContain('server.5=zk5:');
+    expect(await readdir(folder)).toEqual(expect.arrayContaining([next('pool'), next('PLAN.md')]));
+  });
+
+  step('Check the ensemble', async () => {
+    // After a slow write, PLAN.md opens beside the plan, but the checks need a single visible page.
+    await workbench.page.locator('.tab', { hasText: 'PLAN.md' }).click({ button: 'middle' });
+    await workbench.tab('cache.zkplan.json').click();
+    await expect.poll(() => workbench.page.locator('iframe.webview:visible').count()).toBe(1);
+    await click(next('Check Ensemble'));
+    await see(next('Voters'));
+  });
+
+  it('has the same code and figures in Chinese', () => {
+    const listFacts = (file: string) =>
+      readFileSync(`media/docs/${file}`, 'utf8')
+        .match(/`[^`]+`|\d+([.,]\d+)?[%×]?/g)
+        ?.sort();
+    expect(listFacts('tutorial.zh-cn.md')).toEqual(listFacts('tutorial.md'));
+  });
+
+  it('has no other steps', () => {
+    expect(SECTIONS.map((text) => /.*/.exec(text)?.[0])).toEqual(titles);
+  });
+});
