@@ -132,7 +132,8 @@ function findWriter(
   sample: EnsembleSample,
 ): MemberSample | undefined {
   if (!markers.server && starts.length === 0) return undefined;
-  const { servers } = modelEnsemble(sample);
+  // An answer through a load balancer says nothing about the server that wrote this log.
+  const servers = modelEnsemble(sample).servers.filter(({ isShared }) => !isShared);
   return [
     servers.filter(({ id }) => id !== undefined && file.endsWith(`(${id})`)),
     servers.filter((one) => hasHost(file, one) && (myid === undefined || servers.length > 1)),

@@ -13,10 +13,16 @@ import { formatTime } from '../../common/time';
 import type { Finding, LogQuote, NotChecked, RemedyStep, Report } from '../../findings/finding';
 import { mergeReports } from '../../findings/report';
 import { mergeSteps } from '../../findings/rule';
-import { CRASH_LOOP_STARTS, EVENT_MS, SUSTAINED_SAMPLES } from '../../findings/thresholds';
+import {
+  CLAIM_MS,
+  CRASH_LOOP_STARTS,
+  EVENT_MS,
+  LAG_MS,
+  SUSTAINED_SAMPLES,
+} from '../../findings/thresholds';
 import { displayName } from '../../znodes/displayName';
 import { modelEnsemble, presenceOf } from '../monitoring/ensembleModel';
-import type { EnsembleSample } from '../monitoring/ensembleSample';
+import { type EnsembleSample, hasContact } from '../monitoring/ensembleSample';
 import { describeOut, nameMachines } from '../monitoring/serverNames';
 import {
   distinctQuotes,
@@ -70,7 +76,7 @@ export function reportLogs(scanned: readonly ScannedLog[], live?: LiveReport): R
         isServer &&
         !isEnding &&
         !isLasting(message) &&
-        !turnsClientsAway(one) &&
+        !turnsClientsAway(one, live.now) &&
         // Either alone may be harmless: a lagging server, or a port that now leads elsewhere.
         !(message.rule === 'client-ahead' && seen.some(({ rule }) => rule === 'data-vanished'));
       return { ...one, ending, isNote };
@@ -131,9 +137,19 @@ const isOutage = (finding: Finding): boolean =>
 
 const isSymptom = ({ message }: LogSighting): boolean => message.kind === 'symptom';
 
-/** Often, only the log shows this. A single oversized request may be someone's experiment. */
-const turnsClientsAway = ({ message: { rule }, count }: LogSighting): boolean =>
-  rule === 'connection-limit' || (rule === 'oversized' && count >= SUSTAINED_SAMPLES);
+/**
+ * Often, only the log shows this. A single oversized request may be someone's experiment, and a
+ * server that lags refuses clients only for a moment.
+ */
+function turnsClientsAway(
+  { message: { rule }, count, firstAt = 0, lastAt = 0 }: LogSighting,
+  now: number,
+): boolean {
+  const isRepeated = count >= SUSTAINED_SAMPLES;
+  if (rule === 'client-ahead')
+    return isRepeated && lastAt - firstAt >= LAG_MS && isRecent(lastAt, now, CLAIM_MS);
+  return rule === 'connection-limit' || (rule === 'oversized' && isRepeated);
+}
 
 const byRank = (a: LogSighting, b: LogSighting): number => a.rank - b.rank;
 
@@ -186,6 +202,12 @@ function explain(
     (one) => isOutage(finding) && affected.some((server) => namesServer(one, server)),
   );
   const ofRunning = out.flatMap((ending) => (isDown(ending) ? [] : ending.current));
+  const hangsUp =
+    isOutage(finding) &&
+    sample !== undefined &&
+    !hasContact(sample) &&
+    affected.length > 0 &&
+    affected.every((one) => presenceOf(one, sample).sign === 'hangUp');
   const candidates = [
     out.flatMap(({ cause }) => cause ?? []),
     [...ofRunning, ...hearsay].filter(
@@ -193,6 +215,11 @@ function explain(
         isSerious(message) &&
         message.rule !== 'admin-port' &&
         affected.every((one) => mayCause(message, presenceOf(one, sample))),
+    ),
+    // A full server can't tell us its ID, so its log may not be recognized as its own.
+    current.filter(
+      ({ message, lastAt }) =>
+        hangsUp && message.rule === 'connection-limit' && isRecent(lastAt, sample.at, CLAIM_MS),
     ),
     current.filter(({ message }) => message.claim !== undefined && message.claim === finding.claim),
     [...out.flatMap((ending) => ending.current), ...hearsay].filter(isSymptom),

@@ -5,6 +5,7 @@ import { verdictOf } from '../../../../../src/domain/findings/report';
 import { quoteLine } from '../../../../../src/domain/health/logs/logLine';
 import { reportLogs } from '../../../../../src/domain/health/logs/logReport';
 import { LOG_MESSAGES } from '../../../../../src/domain/health/logs/messageTable';
+import { answered, ensembleAt, failingWith } from '../monitoring/samples';
 import { NOW, problems, recorded, run, scan, serverLog, start, times } from './logs';
 
 const WEEK_MS = 7 * 86_400_000;
@@ -330,11 +331,45 @@ describe('with a connection', () => {
     expect(problems(check(text))).toEqual([]);
   });
 
-  it('takes a client that is ahead for a fault only if data has vanished too', () => {
+  it.each([
+    [['error client-ahead'], [20, 10, 2]],
+    [[], [3, 2, 2]],
+    [[], [320, 310, 300]],
+  ])('finds %j if clients that are ahead were refused %j seconds ago', (expected, ages) => {
+    const entries = ages.map(
+      (ago) => `${ago} INFO Refusing session request as it has seen zxid 0x9`,
+    );
+    expect(problems(check(serverLog(...run(600), ...entries)))).toEqual(expected);
+  });
+
+  it('takes one refusal of a client that is ahead for a fault only if data has vanished too', () => {
     const text = serverLog(...run(600), '9 INFO Refusing session request as it has seen zxid 0x9');
     const vanished = { ...down, rule: 'data-vanished', severity: 'info', remedy: [] } as const;
     expect(problems(check(text))).toEqual([]);
     expect(problems(check(text, [vanished]))).toEqual(['error client-ahead']);
+  });
+
+  it.each([
+    ['hangUp', true],
+    ['closedPort', false],
+  ] as const)('blames a logged connection limit for %s everywhere: %s', (failure, isBlamed) => {
+    const servers = ['s1', 's2', 's3'];
+    const sample = ensembleAt(NOW, ...servers.map((one) => failingWith(one, failure)));
+    const report = { findings: [{ ...down, servers }], notChecked: [], passed: [] };
+    const log = scan(
+      serverLog(...run(600), '2 WARN Too many connections from /10.0.0.9 - max is 60'),
+    );
+    const outage = reportLogs([log], { report, sample, now: NOW }).findings.find(
+      ({ isOutage }) => isOutage,
+    );
+    expect(outage?.title.includes('connection limit')).toBe(isBlamed);
+  });
+
+  it('reports a failed start, although a load balancer answers', () => {
+    const sample = ensembleAt(NOW, { ...answered('lb', 'follower'), isShared: true });
+    const report = { findings: [], notChecked: [], passed: [] };
+    const log = scan(serverLog(...run(600), start(10), '9 ERROR myid file is missing'));
+    expect(verdictOf(reportLogs([log], { report, sample, now: NOW }))).toBe('error');
   });
 
   it('explains why no server responds, long after it stopped', () => {
