@@ -52,6 +52,8 @@ function describeScope({ claims, notChecked, applications = [] }: Report): strin
 /** States a report's answer: the worst finding, what is in the way, or what was found to work. */
 export function describeVerdict(report: Report): string {
   const worst = findLeading(report);
+  if (worst?.isOver && report.claims?.every(({ status }) => status === 'confirmed'))
+    return l10n.t('Working now. {0}', worst.title);
   if (worst) return worst.title;
   if (verdictOf(report) === 'healthy') return describeScope(report);
   const obstacle = findObstacle(report);

@@ -58,6 +58,7 @@ const UNSAMPLED: ServerPresence = {
   sign: 'skipped',
   hasFailed: false,
   mayRun: false,
+  mayBeTunnel: false,
   reason: '',
 };
 
@@ -288,6 +289,9 @@ function inferLeader(voting: readonly MemberSample[], voters: number): MemberSam
   return isOnly && candidate?.kind === 'notServing' ? candidate : undefined;
 }
 
-/** Whether a voter that seems to be out may be in the quorum after all, since no leader counts. */
-export const isPresenceUnknown = ({ counted, absent }: EnsembleModel): boolean =>
-  counted === undefined && absent.some((one) => isVoting(one) && one.kind === 'unreachable');
+/** Whether a voter that seems to be out may be in the quorum after all, since no leader misses it. */
+export const isPresenceUnknown = (model: EnsembleModel): boolean =>
+  model.absent.filter(isVoting).some((one) => {
+    const { hasFailed, mayBeTunnel } = presenceOf(one, model);
+    return model.counted === undefined ? hasFailed : mayBeTunnel && model.counted === model.voters;
+  });

@@ -6,6 +6,7 @@ import { splitAddress } from '../../znodes/connection/address';
 import { displayName } from '../../znodes/displayName';
 import { type Failure, isSilent, type MemberSample, roleOf, sampleOf } from './ensembleSample';
 import type { MemberList } from './selfReport';
+import { listAddresses } from './serverNames';
 
 export interface ServerPresence {
   /**
@@ -19,6 +20,8 @@ export interface ServerPresence {
   readonly hasFailed: boolean;
   /** Whether something runs there. A server also hangs up when it is full, or between two roles. */
   readonly mayRun: boolean;
+  /** Whether our query failed at a local port that leads to another host, so that a tunnel may be at fault. */
+  readonly mayBeTunnel: boolean;
   /** Why it shows no status, in full sentences. It names each cause that the evidence fits. */
   readonly reason: string;
   /** The next step, if the error suggests one. */
@@ -41,15 +44,33 @@ export const isVoting = (server: MemberSample): boolean =>
 export function decidePresence(server: MemberSample, witnesses: Witnesses): ServerPresence {
   const sign = readSign(server);
   const hasFailed = server.kind === 'unreachable';
+  const mayBeTunnel = hasFailed && sign !== 'certificate' && isForwarded(server, witnesses);
   return {
     state: decideState(server, sign, witnesses),
     sign,
     hasFailed,
     mayRun: !isSilent(server) || sign === 'hangUp' || sign === 'certificate',
+    mayBeTunnel,
     reason: describeSign(server),
-    advice: hasFailed ? server.advice : undefined,
+    advice: mayBeTunnel ? adviseOnTunnel([server]) : hasFailed ? server.advice : undefined,
   };
 }
+
+const isLocalhost = (host = ''): boolean => /^(?:localhost|127\.0\.0\.1|::1)$/i.test(host);
+
+/** Whether the user gave a local port for one server, although no member runs on localhost. */
+const isForwarded = (
+  { address, isDiscovered, isShared }: MemberSample,
+  { list }: Witnesses,
+): boolean =>
+  !isDiscovered &&
+  !isShared &&
+  isLocalhost(splitAddress(address).host) &&
+  list?.members.every(({ host }) => host !== undefined && !isLocalhost(host)) === true;
+
+/** The first step when forwarded ports are silent. */
+export const adviseOnTunnel = (servers: readonly MemberSample[]): string =>
+  l10n.t('Check the tunnel or container at {0}, then the server.', listAddresses(servers));
 
 /** Whether a query got no TCP connection at all. */
 export const acceptsNothing = ({ sign }: ServerPresence): boolean =>
@@ -88,6 +109,9 @@ function decideState(
   // If no server responds, our own network or tunnel may be down.
   if (sign !== 'closedPort' && servers.every(isSilent)) return 'unknown';
   if (isEveryVoterCounted && isVoting(server) && mayFollow(server)) return 'unknown';
+  // If even our session's server hangs up, this machine is probably at its limit on the others too.
+  if (sign === 'hangUp' && !leader && servers.some(({ kind }) => kind === 'connected'))
+    return 'unknown';
   // Followers prove that there is a leader, and this is the only candidate.
   const others = servers.filter((other) => other !== server && isVoting(other));
   if (sign === 'hangUp' && others.length > 0 && others.every((one) => roleOf(one) === 'follower'))

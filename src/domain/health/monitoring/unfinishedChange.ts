@@ -6,7 +6,7 @@ import { splitAddress } from '../../znodes/connection/address';
 import { displayName } from '../../znodes/displayName';
 import { type EnsembleModel, presenceOf } from './ensembleModel';
 import { type MemberSample, sampleOf, selfReportOf } from './ensembleSample';
-import { isAddressUsable } from './presence';
+import { adviseOnTunnel, isAddressUsable } from './presence';
 import type { MemberList } from './selfReport';
 import { listAddresses } from './serverNames';
 
@@ -146,6 +146,15 @@ function compareCount(
   const outside = absent.filter((one) => one.isVoter && presenceOf(one, model).state === 'outside');
   const out = new Set([...servers, ...outside].map(({ id }) => id));
   if (servers.length === 0 || counted <= voters - out.size) return undefined;
+  // A dead tunnel is far likelier than a replacement, but it is no reason to start a server either.
+  if (servers.every((one) => presenceOf(one, model).mayBeTunnel)) {
+    const evidence = l10n.t(
+      'The leader still counts {0} of {1} voters, so the fault may be in a tunnel.',
+      counted,
+      voters,
+    );
+    return { kind: 'counted', evidence, advice: adviseOnTunnel(servers), servers };
+  }
   return {
     kind: 'counted',
     evidence: sentences(

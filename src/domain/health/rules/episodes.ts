@@ -89,7 +89,11 @@ function isMajorityOut(sample: EnsembleSample): boolean {
   const out = servers.filter(
     (one) => isVoting(one) && (absent.includes(one) || presenceOf(one, sample).sign === 'timeout'),
   );
-  return !hasQuorum && voters > 1 && 2 * out.length >= voters;
+  // A load balancer stands for all of its servers.
+  const isBalancerOut = out.some(
+    (one) => one.isShared && presenceOf(one, sample).state === 'outside',
+  );
+  return !hasQuorum && voters > 1 && (isBalancerOut || 2 * out.length >= voters);
 }
 
 /** Returns one finding for each rule that had episodes, and no longer reports any. */

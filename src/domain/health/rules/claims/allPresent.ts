@@ -12,9 +12,10 @@ import {
   listReasons,
 } from '../../monitoring/ensembleModel';
 import { type MemberSample, roleOf, sampleOf } from '../../monitoring/ensembleSample';
-import { isVoting } from '../../monitoring/presence';
+import { adviseOnTunnel, isVoting } from '../../monitoring/presence';
 import type { MemberList } from '../../monitoring/selfReport';
 import {
+  listAddresses,
   memberAddresses,
   nameServers,
   nameMachines,
@@ -169,8 +170,23 @@ function describeReducedQuorum(
       remedy: [change?.advice ?? l10n.t('Start the members that are down or not following.')],
     };
   }
+  const details = {
+    severity: 'warning' as const,
+    evidence: sentences(...listReasons(missing, model), outlook),
+    cause: change?.evidence,
+    servers: memberAddresses(missing),
+  };
+  // A server's log says nothing about a tunnel.
+  if (mayVote && missing.every((one) => presenceOf(one, model).mayBeTunnel)) {
+    return {
+      ...details,
+      title: l10n.t('Nothing answers at {0}', listAddresses(missing)),
+      shortTitle: l10n.t('No answer'),
+      remedy: [change?.advice ?? adviseOnTunnel(missing)],
+    };
+  }
   return {
-    severity: 'warning',
+    ...details,
     // A follower proves that there is a quorum, even if its leader is among those that seem out.
     title:
       present + missing.length > voters || countUnknownVoters(model) > 0
@@ -191,10 +207,7 @@ function describeReducedQuorum(
       missing.length === 1
         ? capitalize(l10n.t('{0} is not serving', nameServers(missing)))
         : l10n.t('{0} voters are not serving', missing.length),
-    evidence: sentences(...listReasons(missing, model), outlook),
-    cause: change?.evidence,
     remedy: [...recoverySteps(missing, model), readLogStep(missing)],
-    servers: memberAddresses(missing),
   };
 }
 

@@ -81,7 +81,9 @@ function describeSilence(
     (one) => !unlisted.includes(one) && !presenceOf(one, model).mayRun,
   );
   const change = isMemberSilent ? findUnfinishedChange(model) : undefined;
-  const isPaused = all.every((server) => presenceOf(server, model).sign === 'timeout');
+  const mayBeTunnel = all.every((server) => presenceOf(server, model).mayBeTunnel);
+  const isPaused =
+    !mayBeTunnel && all.every((server) => presenceOf(server, model).sign === 'timeout');
   const retire = unlisted.map((server) => ({
     text: l10n.t(
       'No member has the address {0}. If that server was removed or replaced, it must not run: take it out of your connect strings.',
@@ -91,8 +93,10 @@ function describeSilence(
   }));
   return {
     severity: 'warning',
-    title: l10n.t('Clients get no answer from {0}', nameMachines(all, model.servers)),
-    shortTitle: l10n.t('No answer for clients'),
+    title: mayBeTunnel
+      ? l10n.t('Nothing answers at {0}', listAddresses(all))
+      : l10n.t('Clients get no answer from {0}', nameMachines(all, model.servers)),
+    shortTitle: mayBeTunnel ? l10n.t('No answer') : l10n.t('No answer for clients'),
     evidence: sentences(...listReasons(dead, model), ...stuck.map(describeStuck)),
     cause:
       sentences(
@@ -105,7 +109,7 @@ function describeSilence(
       ...adviseOn(
         all.filter((server) => !unlisted.includes(server) || presenceOf(server, model).mayRun),
         model,
-      ),
+      ).filter(({ text }) => text !== change?.advice),
     ],
     servers: memberAddresses(all),
     // A server that doesn't answer at all may only be restarting.

@@ -135,8 +135,9 @@ function describeRejections(
   const at = Math.max(...rejecting.map((entry) => entry.at));
   const count = formatCount(sumOf(rejecting, (entry) => entry.count));
   const [host] = describeHost(busiest);
+  const isOver = rejecting.every((entry) => entry.isOver);
   return {
-    severity: now - at <= ONGOING_MS ? 'error' : 'info',
+    severity: now - at > ONGOING_MS ? 'info' : isOver ? 'warning' : 'error',
     title: l10n.t('Connections rejected by {0}', nameServers(members)),
     shortTitle: l10n.t('Connections rejected'),
     evidence: l10n.t(
@@ -151,7 +152,7 @@ function describeRejections(
     servers: memberAddresses(members),
     chart: 'connections',
     at,
-    isOver: rejecting.every(({ isOver }) => isOver),
+    isOver,
   };
 }
 

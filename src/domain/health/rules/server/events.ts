@@ -139,10 +139,10 @@ function listStops(samples: readonly EnsembleSample[], member: MemberSample): nu
   return samples.flatMap((sample) => {
     const { state, sign } = presenceOf(member, sample);
     const now = sampleOf(memberAt(sample, member.address));
-    // A timeout is a pause or a lost packet, and every server hangs up during an election.
+    // A timeout is a pause or a lost packet, and every server hangs up during an election or a leak.
     const isGone =
       state === 'down' &&
-      (sign === 'closedPort' || (sign === 'hangUp' && modelEnsemble(sample).hasQuorum));
+      (sign === 'closedPort' || (sign === 'hangUp' && modelEnsemble(sample).leader !== undefined));
     const hasStopped = last && (isGone || isNewProcess(last.totals, now?.totals));
     last = isGone ? undefined : (now ?? last);
     return hasStopped ? sample.at : [];

@@ -88,6 +88,12 @@ function mayBeShared(member: MemberSample, last: ServerSample, sample?: Ensemble
   return member.id === undefined && unidentified.length === 1 && last.role !== 'standalone';
 }
 
+/** Whether the other servers have lost or replaced a silent one, which no hung tunnel can cause. */
+function isMissed(last: ServerSample | undefined, sample: EnsembleSample): boolean {
+  const { hasQuorum, leader, voters, counted = voters } = modelEnsemble(sample);
+  return !hasQuorum || counted < voters || (last?.role === 'leader' && leader !== undefined);
+}
+
 /** Finds runs of timeouts that interrupt a server's answers while other servers still answer. */
 function findSilences(samples: readonly EnsembleSample[], member: MemberSample): Pause[] {
   const pauses: Pause[] = [];
@@ -96,7 +102,8 @@ function findSilences(samples: readonly EnsembleSample[], member: MemberSample):
   const endRun = (at: number, kind: Pause['kind']): void => {
     const ms = spanOf(run) + SAMPLE_TIMEOUT_MS;
     const earliestEnd = run.at(-1)?.at ?? at;
-    if (before && run.length > 0 && !mayBeShared(member, before, samples.at(-1)))
+    const isOwn = run.some((one) => !presenceOf(member, one).mayBeTunnel || isMissed(before, one));
+    if (before && isOwn && !mayBeShared(member, before, samples.at(-1)))
       pauses.push({ member, wasLeader: leads(before), at, earliestEnd, ms, kind });
   };
   for (const [index, sample] of samples.entries()) {

@@ -195,7 +195,9 @@ export function quorumLost(observations: ServerObservations): RuleResult {
     (one) => presenceOf(one, quorum).hasFailed && !presenceOf(one, quorum).mayRun,
   );
   const failed = voters.filter((one) => presenceOf(one, quorum).hasFailed);
-  const running = voters.filter((one) => presenceOf(one, quorum).mayRun).length;
+  // A tunnel or a proxy hangs up when nothing is behind it, so that is no proof of a running server.
+  const closing = failed.filter((one) => presenceOf(one, quorum).sign === 'hangUp');
+  const running = voters.filter((one) => presenceOf(one, quorum).mayRun).length - closing.length;
   const isEnough = running >= (quorum.needed ?? quorum.voters);
   const readLogs: RuleStep = {
     text: l10n.t("Read the running servers' logs."),
@@ -205,11 +207,17 @@ export function quorumLost(observations: ServerObservations): RuleResult {
     severity: 'error',
     title: isEnough
       ? l10n.t('No quorum: the running servers have no leader')
-      : l10n.t('No quorum: only {0} of {1} voters running', running, quorum.voters),
+      : closing.length > 0
+        ? l10n.t('No quorum: only {0} of {1} voters responding', running, quorum.voters)
+        : l10n.t('No quorum: only {0} of {1} voters running', running, quorum.voters),
     shortTitle: l10n.t('No quorum'),
     evidence: sentences(...listReasons(failed, quorum), describeNeed(quorum)),
     cause: isEnough ? guessWhyLeaderless(sample) : undefined,
-    remedy: [...recoverySteps(isEnough ? voters : down, quorum), readLogs],
+    remedy: [
+      ...recoverySteps(isEnough ? voters : down, quorum),
+      ...(closing.length > 0 && !isEnough ? [startIfListedStep(closing)] : []),
+      readLogs,
+    ],
     servers: memberAddresses(down),
     chart: 'elections',
   };

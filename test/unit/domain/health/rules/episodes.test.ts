@@ -124,12 +124,31 @@ it.each(['exx ', 'xxx ', 'ttt '])(
   'dates an outage (%s), and no longer says to start servers',
   (word) => {
     const report = watch(CALM + word.repeat(11) + CALM, { isForwardable: false });
-    expect(describeVerdict(report)).toMatch(/^Earlier \([\d:]+:10–[\d:]+:30\): /);
+    expect(describeVerdict(report)).toMatch(/^Working now\. Earlier \([\d:]+:10–[\d:]+:30\): /);
     expect(report.findings[0]?.remedy).toEqual([
       { text: "Look up that time in the servers' logs." },
     ]);
   },
 );
+
+it.each([
+  [2, []],
+  [8, ['quorum-lost']],
+])('after %i samples without a leader behind a load balancer, remembers %j', (count, rules) => {
+  const samples = observe(
+    (_, index) => ({
+      address: { isShared: true },
+      ...(index > 1 && index <= 1 + count && { member: electing('s1') }),
+    }),
+    { asked: [1], seconds: Array.from({ length: 14 }, (_, index) => 2 * index) },
+  );
+  const report = samples.reduce(
+    (memory, _, index) =>
+      checkServers({ details: new Map(), samples: samples.slice(0, index + 1) }, memory),
+    check([]),
+  );
+  expect(problemsOfReport(report).map(({ rule }) => rule)).toEqual(rules);
+});
 
 it('prints the past below a present that is unknown', () => {
   expect(
@@ -159,8 +178,7 @@ it('does not blame a death on rejections that had stopped', () => {
       ? failingWith('s1', 'closedPort')
       : { values: { connection_rejected: Math.min(index, 1) } },
   );
-  expect(problemsOfReport(checkServers(seen)).map(({ rule }) => rule)).toEqual([
-    'quorum-at-risk',
-    'connection-limit',
-  ]);
+  expect(
+    problemsOfReport(checkServers(seen)).map(({ severity, rule }) => `${severity} ${rule}`),
+  ).toEqual(['warning quorum-at-risk', 'warning connection-limit']);
 });

@@ -3,7 +3,7 @@ import { chooseNextStep, describeVerdict } from '../../../../../src/domain/findi
 import { verdictOf } from '../../../../../src/domain/findings/report';
 import type { MemberSample } from '../../../../../src/domain/health/monitoring/ensembleSample';
 import { checkServers } from '../../../../../src/domain/health/rules/serverRules';
-import { electing, failingWith } from '../monitoring/samples';
+import { connected, electing, failingWith } from '../monitoring/samples';
 import { type Change, check, failed, observe } from './claims/ensembles';
 import { findingsOf, observeThree } from './observations';
 
@@ -13,6 +13,7 @@ const STATES: Record<string, (address: string) => MemberSample> = {
   t: (address) => failingWith(address, 'timeout'),
   c: (address) => failingWith(address, 'connectTimeout'),
   e: electing,
+  s: connected,
 };
 
 /** Each word is a sample, with one of `STATES` per server, or a dot if it serves. */
@@ -45,6 +46,7 @@ describe('an ensemble that works again', () => {
   });
 
   it.each([
+    ['a connection leak', 'hsh ... h.h ... '.repeat(3)],
     ['two stops', '.x. ... '.repeat(2)],
     ['a rolling restart', 'x.. x.. e.. ... .x. .x. .e. ... hhx eex eex ..e '],
     ['two elections with a gap in our network between them', `eee ${'ccc '.repeat(9)}eee `],
@@ -68,6 +70,11 @@ it.each([
   ['unknown', 'a tunnel hangs up', 'hhh hhh hhh', true],
 ])('is "%s" if %s', (verdict, _, timeline, isTunneled) => {
   expect(verdictOf(checkServers({ ...watch(timeline), isTunneled }))).toBe(verdict);
+});
+
+it('takes no server for down while even our session’s server hangs up', () => {
+  const { findings } = checkServers(watch('... hsh hsh hsh'));
+  expect(findings.map(({ title }) => title)).toEqual(['Connections rejected by servers 1, 2, 3']);
 });
 
 describe('at local ports', () => {
