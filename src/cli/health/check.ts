@@ -284,7 +284,7 @@ async function checkEnsemble(
   const { observations, tree } = result;
   if (observations) await recordUsage(store, observations, tree, { warn: printError });
   const sample = observations?.samples.at(-1);
-  const fetched = await readLogs?.(sample?.members);
+  const fetched = await readLogs?.(sample);
   return {
     ...(await addLimits(result, store, timed)),
     fetched,

@@ -36,7 +36,7 @@ export const SERVER_LOG_OPTIONS = {
 export function parseLogOptions(
   { connectString, route, saved }: Ensemble,
   values: OptionValues<typeof SERVER_LOG_OPTIONS>,
-): ((members: ServerLogOptions['members']) => Promise<ServerLogs>) | undefined {
+): ((sample?: Pick<ServerLogOptions, 'members' | 'list'>) => Promise<ServerLogs>) | undefined {
   if (values['log-command'] === undefined && !values['read-logs']) return undefined;
   const origin = findLogOrigin(values['log-command'] ?? saved?.logCommand, route.addressMap);
   if (origin === undefined) {
@@ -57,10 +57,10 @@ export function parseLogOptions(
     printError(sentences(question, l10n.t('If so, add {0}', `--on ${hosts.join()}`)));
     return given;
   };
-  return async (members) => {
+  return async ({ members, list } = {}) => {
     progress.stop();
     const folder = values['log-command'] === undefined ? undefined : process.cwd();
-    const read = await prepareServerLogs({ origin, folder, connectString, members, confirm });
+    const read = await prepareServerLogs({ origin, folder, connectString, members, list, confirm });
     progress.start(l10n.t('Reading the logs'));
     return read();
   };

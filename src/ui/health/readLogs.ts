@@ -60,10 +60,12 @@ export async function readConnectionLogs(
   }
   const isNew = typeof origin === 'string' && origin !== saved;
   if (isNew) drafts.set(connectionId, origin);
+  const sample = (await samplers.get()).of(connectionId)?.latest?.sample;
   const read = await prepareServerLogs({
     origin,
     connectString: profile.connectString,
-    members: (await samplers.get()).of(connectionId)?.latest?.sample.members,
+    members: sample?.members,
+    list: sample?.list,
     async confirm(hosts) {
       const message = l10n.t('Run the command for {0} too?', commaList(hosts));
       const detail = typeof origin === 'string' ? origin : 'kubectl logs';

@@ -463,7 +463,7 @@ const toGap = (file: string, reason: string): NotChecked => ({
 function listGaps({ file, problem, lastLines }: ScannedLog): NotChecked[] {
   if (problem === undefined) return [];
   const reason = {
-    empty: l10n.t('It is empty. After a restart, look in the previous log.'),
+    empty: l10n.t('The log is empty. After a restart, look in the previous log.'),
     binary: l10n.t(
       'It is binary, not a text log. For snapshots and transaction logs, use zkw check --data.',
     ),

@@ -4,7 +4,14 @@
 import * as l10n from '../../../base/l10n';
 import { splitAddress } from '../../znodes/connection/address';
 import { displayName } from '../../znodes/displayName';
-import { type Failure, isSilent, type MemberSample, roleOf, sampleOf } from './ensembleSample';
+import {
+  type Failure,
+  isSilent,
+  type Member,
+  type MemberSample,
+  roleOf,
+  sampleOf,
+} from './ensembleSample';
 import type { MemberList } from './selfReport';
 import { listAddresses } from './serverNames';
 
@@ -44,7 +51,7 @@ export const isVoting = (server: MemberSample): boolean =>
 export function decidePresence(server: MemberSample, witnesses: Witnesses): ServerPresence {
   const sign = readSign(server);
   const hasFailed = server.kind === 'unreachable';
-  const mayBeTunnel = hasFailed && sign !== 'certificate' && isForwarded(server, witnesses);
+  const mayBeTunnel = hasFailed && sign !== 'certificate' && isForwarded(server, witnesses.list);
   return {
     state: decideState(server, sign, witnesses),
     sign,
@@ -59,9 +66,9 @@ export function decidePresence(server: MemberSample, witnesses: Witnesses): Serv
 const isLocalhost = (host = ''): boolean => /^(?:localhost|127\.0\.0\.1|::1)$/i.test(host);
 
 /** Whether the user gave a local port for one server, although no member runs on localhost. */
-const isForwarded = (
-  { address, isDiscovered, isShared }: MemberSample,
-  { list }: Witnesses,
+export const isForwarded = (
+  { address, isDiscovered, isShared }: Omit<Member, 'isVoter'>,
+  list: MemberList | undefined,
 ): boolean =>
   !isDiscovered &&
   !isShared &&

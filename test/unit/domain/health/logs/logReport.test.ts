@@ -17,6 +17,10 @@ const EXPIRED = times(6, '9 INFO Expiring session 0x1');
 const OUT_OF_MEMORY = 'ERROR java.lang.OutOfMemoryError: Java heap space';
 
 describe('a log alone', () => {
+  it('says what is empty, since that can be the headline', () => {
+    expect(explain('').notChecked[0]?.reason).toMatch(/^The log is empty/);
+  });
+
   it.each([
     ['unknown', 'a server that serves', run(60)],
     ['unknown', 'two restarts', [90, 60, 30].flatMap(run)],

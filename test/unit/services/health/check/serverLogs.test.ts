@@ -30,6 +30,21 @@ it('runs only for plain hosts that the user named or confirmed', async () => {
 });
 
 it.each([
+  ['tunnels', [1, 2].map((id) => ({ address: `localhost:${id}`, id }))],
+  ['a load balancer', [{ address: 'lb:2181', id: undefined, isShared: true }]],
+])('asks to run for the members’ own hosts behind %s', async (_, members) => {
+  const confirm = vi.fn<ServerLogOptions['confirm']>().mockResolvedValue(['zk2']);
+  const list = {
+    members: [1, 2].map((id) => ({ id, isVoter: true, host: `zk${id}` })),
+    votes: undefined,
+  };
+  const connectString = members.map(({ address }) => address).join();
+  const { logs } = await read(`${NODE} -p 1 {host}`, { connectString, members, list, confirm });
+  expect(confirm.mock.calls).toEqual([[['zk1', 'zk2']]]);
+  expect(logs.map(({ file }) => file)).toEqual(['zk2']);
+});
+
+it.each([
   [`-e 'setTimeout(Date, 60000)' {host}`, 50, 'finish in time'],
   [
     `-e 'const print = () => process.stdout.write("y".repeat(1e6), print); print()' {host}`,
