@@ -8,6 +8,7 @@ import { sentences } from '../../common/joinText';
 import { formatTime } from '../../common/time';
 import type { Finding } from '../../findings/finding';
 import { ELECTION_MS, EVENT_MS, SUSTAINED_SAMPLES } from '../../findings/thresholds';
+import { epochOfServer } from '../monitoring/disagreements';
 import { modelEnsemble, presenceOf } from '../monitoring/ensembleModel';
 import { type EnsembleSample, memberAt } from '../monitoring/ensembleSample';
 import type { ServerObservations } from '../monitoring/observations';
@@ -22,6 +23,8 @@ export interface Episode {
   readonly to: number;
   /** Whether the rule itself still reports it. */
   readonly isReported: boolean;
+  /** Set while a dead tunnel could explain it: the epoch before it. Only a new one makes it count. */
+  readonly epochBefore?: number | undefined;
 }
 
 /** What one check of the servers hands to the next. */
@@ -42,12 +45,19 @@ export function advanceEpisodes(
   // An address that turns out to be shared has had the counters of several servers.
   const isMistaken = ({ at, servers = [] }: Finding): boolean =>
     at !== undefined && servers.some((address) => memberAt(latest, address)?.isShared);
-  const kept = episodes.filter(
-    ({ finding, to }) => to >= Math.min(keepSince, latest.at - EVENT_MS) && !isMistaken(finding),
-  );
+  const kept = episodes
+    .flatMap((one) => settle(one, latest))
+    .filter(
+      ({ finding, to }) => to >= Math.min(keepSince, latest.at - EVENT_MS) && !isMistaken(finding),
+    );
   const open = new Map(kept.flatMap((one) => (one.isReported ? [[keyOf(one.finding), one]] : [])));
   const reported = findings.flatMap((finding): Episode | [] => {
-    const from = findStartOfHarm(finding, observations, latest.at);
+    const proven = findStartOfHarm(finding, observations, latest.at);
+    const silence =
+      proven === undefined && finding.harm === 'ifQuorumStaysLost'
+        ? findSilence(observations)
+        : undefined;
+    const from = proven ?? silence?.from;
     if (from === undefined) return [];
     const before = open.get(keyOf(finding));
     open.delete(keyOf(finding));
@@ -56,6 +66,7 @@ export function advanceEpisodes(
       from: before?.from ?? from,
       to: finding.at ?? latest.at,
       isReported: true,
+      epochBefore: silence && (before ?? silence).epochBefore,
     };
   });
   const ended = [...open.values()].map((one) => ({ ...one, isReported: false }));
@@ -80,7 +91,37 @@ function findStartOfHarm(
     recentSamples(observations),
     (sample) => !mayBeOurLink(sample, observations) && isMajorityOut(sample),
   );
-  return run.length >= SUSTAINED_SAMPLES && spanOf(run) >= ELECTION_MS ? run[0]?.at : undefined;
+  return startIfLong(run);
+}
+
+const startIfLong = (run: readonly EnsembleSample[]): number | undefined =>
+  run.length >= SUSTAINED_SAMPLES && spanOf(run) >= ELECTION_MS ? run[0]?.at : undefined;
+
+function leaderEpoch(sample: EnsembleSample): number | undefined {
+  const { leader } = modelEnsemble(sample);
+  return leader && epochOfServer(leader);
+}
+
+/** Finds a long time without service at the local ports of most voters. One port goes silent at any restart. */
+function findSilence(
+  observations: ServerObservations,
+): Pick<Episode, 'from' | 'epochBefore'> | undefined {
+  const samples = recentSamples(observations);
+  const run = trailingSamples(samples, (sample) => {
+    const { hasQuorum, servers, voters } = modelEnsemble(sample);
+    const given = servers.filter((one) => isVoting(one) && !one.isDiscovered);
+    return !hasQuorum && voters > 1 && 2 * given.length > voters;
+  });
+  const from = startIfLong(run);
+  const epochBefore = samples.flatMap((sample) => leaderEpoch(sample) ?? []).at(-1);
+  return from === undefined || epochBefore === undefined ? undefined : { from, epochBefore };
+}
+
+/** Once a leader answers again, the same epoch shows that only our link was down. */
+function settle({ epochBefore, ...episode }: Episode, latest: EnsembleSample): Episode | [] {
+  const epoch = leaderEpoch(latest);
+  if (epochBefore === undefined || epoch === undefined) return { ...episode, epochBefore };
+  return epoch > epochBefore ? episode : [];
 }
 
 /** The voters that we can't see may have a quorum of their own, and a lone server may restart. */
@@ -98,7 +139,8 @@ function isMajorityOut(sample: EnsembleSample): boolean {
 
 /** Returns one finding for each rule that had episodes, and no longer reports any. */
 export function describeEpisodes(episodes: readonly Episode[], now: number): Finding[] {
-  return [...groupBy(episodes, ({ finding }) => finding.rule).values()].flatMap((group) => {
+  const proven = episodes.filter(({ epochBefore }) => epochBefore === undefined);
+  return [...groupBy(proven, ({ finding }) => finding.rule).values()].flatMap((group) => {
     if (group.some(({ isReported }) => isReported)) return [];
     const worst = group.map(({ finding }) => finding).reduce(worseOf);
     // An event, such as a pause, already states its time.

@@ -10,7 +10,7 @@ import { formatSummary } from '../../../../../src/domain/findings/reportText';
 import { checkServers } from '../../../../../src/domain/health/rules/serverRules';
 import { effort } from '../../../../tools/long';
 import { electing, failingWith } from '../monitoring/samples';
-import { type Change, check, failed, observe } from './claims/ensembles';
+import { type Change, check, failed, observe, ZXID } from './claims/ensembles';
 import { findingsOf, observeThree } from './observations';
 
 const STATES: Record<string, (address: string, at: number) => Change> = {
@@ -19,6 +19,7 @@ const STATES: Record<string, (address: string, at: number) => Change> = {
   t: (address) => ({ member: failingWith(address, 'timeout') }),
   c: (address) => ({ member: failingWith(address, 'connectTimeout') }),
   e: (address) => ({ member: electing(address) }),
+  n: () => ({ sample: { zxid: ZXID + (1n << 32n) } }),
   q: () => ({ values: { outstanding_requests: 900, packets_sent: 1 } }),
   s: (_, at) => ({ selfReport: failed(2, at) }),
 };
@@ -27,7 +28,10 @@ const STATES: Record<string, (address: string, at: number) => Change> = {
  * Checks after every sample, and returns the last report. Each word is a sample, with one of
  * `STATES` per server, or a dot if it works. A number before it is a sleep of that many seconds.
  */
-function watch(timeline: string, { isForwardable = true, keepSince = Infinity } = {}) {
+function watch(
+  timeline: string,
+  { isForwardable = true, isAllLocal = false, keepSince = Infinity } = {},
+) {
   const words = timeline.trim().split(/ +/);
   let clock = 0;
   const seconds = words.map((word) => (clock += Number.parseInt(word, 10) || 2));
@@ -38,7 +42,7 @@ function watch(timeline: string, { isForwardable = true, keepSince = Infinity } 
     },
     { seconds },
   );
-  const rest = { details: new Map(), isForwardable };
+  const rest = { details: new Map(), isForwardable, isAllLocal };
   return samples.reduce(
     ({ episodes }, _, index) =>
       checkServers({ ...rest, samples: samples.slice(0, index + 1) }, { episodes, keepSince }),
@@ -149,6 +153,19 @@ it.each([
   );
   expect(problemsOfReport(report).map(({ rule }) => rule)).toEqual(rules);
 });
+
+it.each(['xxx ', 'hhh '])(
+  'remembers long silence at local ports (%s) only if the epoch changed',
+  (word) => {
+    const after = (count: number, end: string) =>
+      verdictOf(watch(CALM + word.repeat(count) + end.repeat(4), { isAllLocal: true }));
+    expect([after(9, 'nnn '), after(9, '... '), after(3, 'nnn ')]).toEqual([
+      'warning',
+      'healthy',
+      'healthy',
+    ]);
+  },
+);
 
 it('prints the past below a present that is unknown', () => {
   expect(

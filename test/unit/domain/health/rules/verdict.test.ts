@@ -74,7 +74,7 @@ it.each([
 
 it('takes no server for down while even our session’s server hangs up', () => {
   const { findings } = checkServers(watch('... hsh hsh hsh'));
-  expect(findings.map(({ title }) => title)).toEqual(['Connections rejected by servers 1, 2, 3']);
+  expect(findings).toMatchObject([{ rule: 'not-serving', causeRules: ['connection-limit'] }]);
 });
 
 describe('at local ports', () => {
