@@ -163,6 +163,7 @@ function createServices(context: vscode.ExtensionContext): Services {
       }),
     ),
     usageFolder,
+    samplePlanFile: `${context.globalStorageUri.fsPath}/sample.zkplan.json`,
     undo,
     createdModes: new CreatedModes(),
     moves: new MoveListeners(),

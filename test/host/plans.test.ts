@@ -1,5 +1,5 @@
 import * as assert from 'node:assert/strict';
-import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
@@ -52,6 +52,32 @@ describe('plans', () => {
     } finally {
       Object.defineProperty(workspace, 'workspaceFolders', own);
     }
+  });
+
+  it('closes the untouched sample without a question, and keeps an edited one', async () => {
+    const { commands, window, workspace } = vscode;
+    const showSample = async () => {
+      await commands.executeCommand('zookeeperWorkbench.plan.new', 'sample');
+      const findTab = () => window.tabGroups.activeTabGroup.activeTab;
+      await until('the sample is open', () => findTab()?.input instanceof vscode.TabInputCustom);
+      const tab = findTab();
+      assert.ok(tab?.input instanceof vscode.TabInputCustom);
+      return { tab, document: await workspace.openTextDocument(tab.input.uri) };
+    };
+    const untouched = await showSample();
+    assert.equal(untouched.document.isDirty, false);
+    assert.equal(workspace.getWorkspaceFolder(untouched.document.uri), undefined);
+    assert.ok(await window.tabGroups.close(untouched.tab));
+
+    const { tab, document } = await showSample();
+    const edit = new vscode.WorkspaceEdit();
+    edit.insert(document.uri, new vscode.Position(1, 0), '"configFolder": "mine",');
+    await workspace.applyEdit(edit);
+    await until('closing would ask', () => tab.isDirty);
+    await document.save();
+    await closeEditors();
+    const reopened = await showSample();
+    assert.match(await readFile(reopened.document.uri.fsPath, 'utf8'), /"mine"/);
   });
 
   it('writes config files beside a plan that is outside the workspace', async () => {

@@ -78,7 +78,8 @@ describe('the installed extension with no folder and no connection', { tags: 'we
     async function closeEditor(): Promise<void> {
       const tabs = workbench.page.locator('.editor-group-container .tab');
       const last = tabs.nth((await tabs.count()) - 1);
-      await workbench.run('View: Revert and Close Editor');
+      // If VS Code asked to save, the tab would stay.
+      await workbench.run('View: Close Editor');
       await last.waitFor({ state: 'detached' });
     }
 
@@ -91,6 +92,14 @@ describe('the installed extension with no folder and no connection', { tags: 'we
     async function cancelPrompt(title: string): Promise<void> {
       await workbench.quickInput.title(title);
       await workbench.quickInput.cancel();
+    }
+
+    async function acceptDefaultPlan(): Promise<void> {
+      for (const number of [1, 2, 3, 4]) {
+        await workbench.quickInput.title(`Plan Capacity (${number}/4)`);
+        await workbench.quickInput.accept();
+      }
+      await heading('is enough');
     }
 
     async function chooseHelp(typed: string, label: string): Promise<void> {
@@ -139,11 +148,7 @@ describe('the installed extension with no folder and no connection', { tags: 'we
       const folder = await mkdtemp(join(tmpdir(), 'zkw-plan-'));
       onTestFinished(() => rm(folder, { recursive: true }));
       await click('Plan capacity');
-      for (const number of [1, 2, 3, 4]) {
-        await workbench.quickInput.title(`Plan Capacity (${number}/4)`);
-        await workbench.quickInput.accept();
-      }
-      await heading('is enough');
+      await acceptDefaultPlan();
       await workbench.webview().getByRole('button', { name: 'Write Config Files…' }).click();
       await workbench.quickInput.saveFile('solr.zkplan.json', join(folder, 'own.zkplan.json'));
       for (const number of [1, 2, 3]) {
@@ -192,7 +197,7 @@ describe('the installed extension with no folder and no connection', { tags: 'we
       await stopSandbox();
     });
 
-    it('opens the sample plan, also while it is open and after it is discarded', async () => {
+    it('opens the sample plan, also while it is open and after it is closed', async () => {
       await follow('Plan your capacity', 'plan your own ensemble');
       await cancelPrompt('Plan Capacity (1/4)');
       await follow('Plan your capacity', 'Show a Sample Plan');
@@ -203,6 +208,18 @@ describe('the installed extension with no folder and no connection', { tags: 'we
       await closeEditor();
       await follow('Plan your capacity', 'Show a Sample Plan');
       await heading(/\d servers/);
+      await closeEditor();
+    });
+
+    it('saves a copy of the sample plan before it writes config files', async () => {
+      const copy = join(home, 'copy.zkplan.json');
+      onTestFinished(() => rm(copy, { force: true }));
+      await follow('Plan your capacity', 'Show a Sample Plan');
+      await workbench.webview().getByRole('button', { name: 'Write Config Files…' }).click();
+      await workbench.quickInput.saveFile('sample.zkplan.json', copy);
+      await cancelPrompt('Write Config Files (1/3)');
+      await workbench.tab('copy.zkplan.json').waitFor();
+      expect(await workbench.tab('sample.zkplan.json').count()).toBe(0);
       await closeEditor();
     });
 
@@ -267,29 +284,30 @@ describe('the installed extension with no folder and no connection', { tags: 'we
     });
 
     it('keeps comparing Health with a new plan after it is saved, and can drop a deleted one', async () => {
-      const plan = workbench.tab('sample.zkplan.json');
+      const plan = workbench.tab('solr.zkplan.json');
       const page = workbench.webview();
       await click('Take the tour');
       await click('Start Sandbox');
       await workbench.row('inventory-1').waitFor();
-      await follow('Plan your capacity', 'Show a Sample Plan');
+      await follow('Plan your capacity', 'plan your own ensemble');
+      await acceptDefaultPlan();
       await page.getByRole('button', { name: 'Check Ensemble' }).click();
-      await page.getByText(/compared with .*sample/).waitFor();
+      await page.getByText(/compared with .*solr/).waitFor();
       await plan.click();
-      await heading(/\d servers/);
+      await heading('is enough');
       await workbench.run('File: Save');
       await plan.and(workbench.page.locator('.dirty')).waitFor({ state: 'detached' });
-      await heading(/\d servers/);
+      await heading('is enough');
       await workbench.tab('Sandbox Health').click();
       // Only a page that follows the file can notice this.
-      await writeFile(join(home, 'sample.zkplan.json'), '{');
+      await writeFile(join(home, 'solr.zkplan.json'), '{');
       await page
         .getByText(/cannot be used: (?!The file cannot be read)/)
         .first()
         .waitFor();
       await plan.click({ button: 'middle' });
       await plan.waitFor({ state: 'detached' });
-      await rm(join(home, 'sample.zkplan.json'));
+      await rm(join(home, 'solr.zkplan.json'));
       await page.locator('summary', { hasText: 'Limits and plan' }).click();
       await page.getByRole('button', { name: 'Compare with Plan…' }).click();
       await workbench.quickInput.pick('No plan');

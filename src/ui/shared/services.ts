@@ -61,6 +61,8 @@ export interface Services {
   readonly samplers: Lazy<EnsembleSamplers>;
   /** The folder of every ensemble's `UsageStore`. */
   readonly usageFolder: string;
+  /** The walkthrough's plan. It is in our storage, so the tour writes nothing to the user's folder. */
+  readonly samplePlanFile: string;
 
   readonly undo: UndoStore;
   /** The create modes of the znodes created in this window. */

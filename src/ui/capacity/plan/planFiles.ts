@@ -70,15 +70,10 @@ export class WorkspaceFolder implements PlanFolder {
 export class UntitledFolder implements PlanFolder {
   readonly name = homedir();
 
-  /** Returns the open document or the saved file with this path, if there is one. */
-  async find(path: string): Promise<vscode.Uri | undefined> {
+  async check(path: string): Promise<PlanPathCheck> {
     const file = this.uriOf(path).with({ scheme: 'file' });
     const open = findDocument(this.uriOf(path)) ?? findDocument(file);
-    return open?.uri ?? ((await exists(file)) ? file : undefined);
-  }
-
-  async check(path: string): Promise<PlanPathCheck> {
-    return (await this.find(path))
+    return open || (await exists(file))
       ? { exists: true, problem: l10n.t('{0} already exists.', path) }
       : {};
   }

@@ -25,7 +25,7 @@ export function registerPlans(services: Services): Disposable {
   const commands = registerCommands(services.log, {
     [PlanCommands.new]: async (kind) =>
       kind === 'sample'
-        ? (await import('./samplePlan')).showSamplePlan()
+        ? (await import('./samplePlan')).showSamplePlan(vscode.Uri.file(services.samplePlanFile))
         : (await import('./createPlan')).createPlan(services),
     [PlanCommands.writeConfig]: async (target) =>
       (await import('./files/writeConfig')).writeConfig(services, target),

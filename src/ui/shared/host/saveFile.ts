@@ -36,7 +36,8 @@ export async function chooseFileToSave(
   });
 }
 
-async function isMissing(uri: vscode.Uri): Promise<boolean> {
+/** Whether nothing exists at this URI. Throws if that can't be determined. */
+export async function isMissing(uri: vscode.Uri): Promise<boolean> {
   try {
     await vscode.workspace.fs.stat(uri);
     return false;

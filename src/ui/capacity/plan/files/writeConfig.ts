@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import * as vscode from 'vscode';
 import * as l10n from '../../../../base/l10n';
 import { UserError } from '../../../../base/userError';
@@ -18,8 +19,9 @@ import { WorkspaceFiles } from './workspaceFiles';
  * Runs *Write Config Files…* for the given plan, the active editor's plan, or a plan that the user
  * picks.
  */
-export async function writeConfig({ ui, plans }: Pick<Services, 'ui' | 'plans'>, target: unknown) {
-  const uri = await saveIfUntitled(await choosePlan(target, ui), plans);
+export async function writeConfig(services: Services, target: unknown) {
+  const { ui } = services;
+  const uri = await saveIfDraft(await choosePlan(target, ui), services);
   if (!uri) return;
   const document = await vscode.workspace.openTextDocument(uri);
   const facts = inEnglish(() => readPlanFacts(document.getText()));
@@ -36,15 +38,20 @@ export async function writeConfig({ ui, plans }: Pick<Services, 'ui' | 'plans'>,
   }
 }
 
-/** The files go beside the plan, so it needs a place first. Returns undefined if the user cancels. */
-async function saveIfUntitled(
+/**
+ * The files go beside the plan, so an untitled plan or the sample needs a place first.
+ * @returns undefined if the user cancels
+ */
+async function saveIfDraft(
   uri: vscode.Uri,
-  plans: Services['plans'],
+  { plans, samplePlanFile }: Services,
 ): Promise<vscode.Uri | undefined> {
-  if (uri.scheme !== 'untitled') return uri;
+  const isSample = uri.toString() === vscode.Uri.file(samplePlanFile).toString();
+  if (!isSample && uri.scheme !== 'untitled') return uri;
+  const proposed = isSample ? posix.basename(uri.path) : uri.with({ scheme: 'file' });
   const { commands, workspace } = vscode;
   // In a remote window, `workspace.saveAs` finds no folders for an untitled custom editor.
-  const saved = await chooseFileToSave(uri.with({ scheme: 'file' }), {
+  const saved = await chooseFileToSave(proposed, {
     title: l10n.t('Save the Plan First'),
     suffix: PLAN_SUFFIX,
   });
