@@ -98,7 +98,8 @@ export function computeDistribution(
       (top, server) => (server.fair > 0 && server.ratio > (top?.ratio ?? -1) ? server : top),
       undefined,
     ),
-    moved: measured ? sum(measured.losses) : computed,
+    // Until the worker answers, the summary is the one from before the change.
+    moved: measured ? measured.loadsAfter && sum(measured.losses) : computed,
     keys: loadedKeys?.total ?? 0,
     requests: loadedKeys?.requests ?? 0,
     density: loadedKeys?.density ?? new Float64Array(),

@@ -54,7 +54,7 @@ function show(ring: Ring, changes: Partial<WhatIf> = {}) {
   const { mostLoaded, moved = NaN } = computeDistribution(snapshot, summary);
   const compared = snapshot.compared.map(({ id }) => id);
   const compare = (presets = compared) => [...placer.compare(presets)];
-  return { peak: mostLoaded?.ratio ?? NaN, moved, placer, compared, compare };
+  return { peak: mostLoaded?.ratio ?? NaN, moved, placer, compared, compare, snapshot, summary };
 }
 
 function expectFixToAgree(ring: Ring) {
@@ -82,6 +82,13 @@ function expectComparisonToAgree(ring: Ring): void {
     expect(switchMoves?.toFixed(9) ?? 'NaN', preset).toBe(preview.moved.toFixed(9));
   }
 }
+
+it('does not claim that nothing moves while the worker is still placing the keys', () => {
+  const ring = { preset: 'nginx-consistent', keys: 100 };
+  const { snapshot, moved } = show(ring, { removed: servers(1).map(nameOf) });
+  expect(moved).toBeGreaterThan(0);
+  expect(computeDistribution(snapshot, show(ring).summary).moved).toBeUndefined();
+});
 
 describe('the table, the fix and the comparison agree', () => {
   const placements: Ring[] = [
