@@ -372,7 +372,8 @@ describe('with a connection', () => {
   it('reports a failed start, although a load balancer answers', () => {
     const sample = ensembleAt(NOW, { ...answered('lb', 'follower'), isShared: true });
     const report = { findings: [], notChecked: [], passed: [] };
-    const log = scan(serverLog(...run(600), start(10), '9 ERROR myid file is missing'));
+    const text = serverLog(...run(600), start(10), '9 ERROR myid file is missing');
+    const log = scan(text.replaceAll('[myid:1]', '[myid:]'));
     expect(verdictOf(reportLogs([log], { report, sample, now: NOW }))).toBe('error');
   });
 
