@@ -1,10 +1,16 @@
-import { readFileSync } from 'node:fs';
+// Guards what media/docs/compatibility.md promises, and nothing that it calls a preview.
+
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { COMMANDS } from '../../src/cli/commandTable';
 import { type CommandSpec, EXIT } from '../../src/cli/shared/command';
-import { TOOLS } from '../../src/services/assistant/tools';
-import { readTypedInterface } from '../tools/typedInterface';
+import { readPlanFacts } from '../../src/domain/capacity/report/plan';
+import { isProblems } from '../../src/domain/common/problem';
+import { readRingFile } from '../../src/domain/rings/ringFile';
+import { openTree } from '../../src/services/znodes/subtree/openTree';
+import { listJsonFields } from '../tools/typedInterface';
+import { readSaved } from './services/znodes/subtree/savedTrees';
 
 const HINT =
   'The public interface changed. Removing, renaming or retyping anything needs a migration that ' +
@@ -24,7 +30,6 @@ interface JsonSchema {
   readonly enum?: unknown[];
   readonly const?: unknown;
   readonly $ref?: string;
-  readonly default?: unknown;
   readonly required?: string[];
   readonly properties?: Record<string, JsonSchema>;
   readonly patternProperties?: Record<string, JsonSchema>;
@@ -35,14 +40,13 @@ interface JsonSchema {
   readonly oneOf?: JsonSchema[];
 }
 
-/** Returns a line for each field, choice and default of a schema, without the descriptions. */
+/** Returns a line for each field and choice of a schema, without the descriptions. */
 function listFields(at: string, schema: JsonSchema): string[] {
   const { properties, patternProperties, definitions, additionalProperties: others } = schema;
   const fields = Object.entries({ ...properties, ...patternProperties, ...definitions });
   const facts = [
     ...[schema.type ?? [], schema.$ref ?? []].flat(),
     ...(schema.enum ?? ('const' in schema ? [schema.const] : [])).map((v) => JSON.stringify(v)),
-    ...('default' in schema ? [`default ${JSON.stringify(schema.default)}`] : []),
     ...(schema.required ?? []).map((name) => `requires ${name}`),
   ];
   return [
@@ -68,9 +72,10 @@ function listSyntax(spec: CommandSpec): string[] {
   return [words.join(' '), ...options];
 }
 
-it('keeps the commands, options, environment variables and exit codes of zkw', async () => {
+it('keeps the znode commands, check and the exit codes of zkw', async () => {
   const lines = Object.entries(EXIT).map(([name, code]) => `exit ${code}: ${name}`);
-  for (const { name, load } of COMMANDS) {
+  for (const { name, heading, load } of COMMANDS) {
+    if (name !== 'check' && !['Znodes:', 'Subtrees:'].includes(heading)) continue;
     const spec = await load();
     const variables = [spec, ...Object.values(spec.options)].flatMap(({ environment = {} }) =>
       Object.keys(environment),
@@ -84,38 +89,53 @@ it('keeps the commands, options, environment variables and exit codes of zkw', a
   await expectStable('zkw', lines);
 });
 
-it('keeps the JSON output of zkw and the rule names', async () => {
-  const { json, rules } = readTypedInterface();
+it('keeps the JSON output of zkw check', async () => {
+  const json = listJsonFields('src/cli/health/check.ts');
   const untyped = json.filter((line) => line.includes('UNTYPED'));
   expect(untyped, 'Give printed values a precise type, not object or unknown').toEqual([]);
-  await expectStable('json', json);
-  await expectStable('rules', rules);
+  await expectStable('check', json);
 });
 
-it('keeps the command IDs and settings', async () => {
+it('keeps the settings', async () => {
   const { contributes } = readJson('package.json') as {
-    contributes: { commands: { command: string }[]; configuration: JsonSchema[] };
+    contributes: { configuration: JsonSchema[] };
   };
   const settings = contributes.configuration.flatMap(({ properties = {} }) =>
     Object.entries(properties),
   );
-  await expectStable('extension', [
-    ...contributes.commands.map(({ command }) => `command ${command}`),
-    ...settings.flatMap(([name, schema]) => listFields(`setting ${name}`, schema)),
-  ]);
-});
-
-it('keeps the names and inputs of the assistant’s tools', async () => {
-  const tools = Object.entries(TOOLS);
   await expectStable(
-    'tools',
-    tools.flatMap(([name, { inputSchema }]) => listFields(name, inputSchema)),
+    'settings',
+    settings.flatMap(([name, schema]) => listFields(name, schema)),
   );
 });
 
-it('keeps the file formats', async () => {
-  const lines = ['zkplan', 'zkring', 'znodes'].flatMap((name) =>
-    listFields(name, readJson(`media/${name}.schema.json`) as JsonSchema),
-  );
-  await expectStable('files', lines);
+// These use no snapshots, so that `npm run schema` can't make them pass.
+describe('files from version 1.0', () => {
+  const folder = join(ROOT, 'test/fixtures/version-1.0');
+  const read = (name: string): string => readFileSync(join(folder, name), 'utf8');
+  const filesOf = (ending: string) => readdirSync(folder).filter((name) => name.endsWith(ending));
+
+  it('still accepts each field and choice of a plan or ring file', () => {
+    const accepted = ['zkplan', 'zkring'].flatMap((name) =>
+      listFields(name, readJson(`media/${name}.schema.json`) as JsonSchema),
+    );
+    const promised = read('fields.txt').trim().split('\n');
+    expect(promised.filter((line) => !accepted.includes(line))).toEqual([]);
+  });
+
+  it.each(filesOf('.zkplan.json'))('opens %s', (name) => {
+    const facts = readPlanFacts(read(name));
+    expect(isProblems(facts) ? facts : []).toEqual([]);
+  });
+
+  it.each(filesOf('.zkring.json'))('opens %s', (name) => {
+    const choices: unknown = JSON.parse(read(name));
+    expect(readRingFile(read(name))).toMatchObject({ choices, problems: [] });
+  });
+
+  it.each(['export.yaml', 'export'])('reads every value and ACL in %s', async (name) => {
+    const path = join(folder, name);
+    expect(await openTree(path)).toMatchObject({ isComplete: true, origin: '/app' });
+    expect((await readSaved(path)).sort()).toEqual(JSON.parse(read('exported.json')));
+  });
 });

@@ -80,7 +80,7 @@ export interface RuleTraits {
 export interface Finding extends RuleTraits {
   /** `zookeeper`, or an application such as `solr`. */
   readonly system: string;
-  /** A stable ID in kebab case, such as `slow-disk`. */
+  /** An ID in kebab case, such as `slow-disk`. */
   readonly rule: string;
   readonly severity: Severity;
   /** One line without a period: `90 sessions expired at 21:12`. */
