@@ -13,6 +13,8 @@ export interface CacheEntry extends CacheEntryState {
   readAt: number;
   /** Whether a one-shot watch is set for this entry. */
   isArmed: boolean;
+  /** Whether one was ever requested. After an outage, it may exist even if `isArmed` is false. */
+  wasArmed: boolean;
   loading: Promise<void> | undefined;
   /** When the last read was queued, in milliseconds. */
   queuedAt: number;
@@ -62,6 +64,7 @@ export function emptyCacheEntry(path: ZPath, kind: CacheEntryKind): CacheEntry {
     isLoaded: false,
     readAt: 0,
     isArmed: false,
+    wasArmed: false,
     loading: undefined,
     queuedAt: 0,
   };

@@ -81,6 +81,7 @@ export class LiveUpdates extends DisposableOwner {
       kind === 'children' ? this.watches.watchList(path) : this.watches.covers(path);
     if (isCovered || entry.isArmed) return false;
     entry.isArmed = true;
+    entry.wasArmed = true;
     return true;
   }
 
@@ -91,11 +92,11 @@ export class LiveUpdates extends DisposableOwner {
 
   /** Removes the watches of an entry that is no longer in use. */
   forget(entry: CacheEntry): void {
-    const { path, kind, stat } = entry;
+    const { path, kind } = entry;
     if (this.cacheEntries.get(path, kind)) return;
     if (kind === 'children') this.unwatchList(path);
-    // An exists watch on a deleted znode might never fire, and would leak on the server.
-    else if (!stat) this.disarm([entry]);
+    // A watch on a quiet znode never fires, and the client would restore it after every reconnect.
+    if (entry.wasArmed) this.removeOneShot(entry);
   }
 
   private unwatchList(path: ZPath): void {
@@ -220,13 +221,17 @@ export class LiveUpdates extends DisposableOwner {
     for (const entry of all) {
       if (!entry.isArmed) continue;
       entry.isArmed = false;
-      if (this.watches.covers(entry.path)) continue;
-      const type = entry.kind === 'stat' ? 'data' : 'children';
-      // This fails if the watch has already fired, which is fine.
-      this.client.removeWatches(entry.path, type).catch((error: unknown) => {
-        this.logger.debug(`${entry.path}: ${String(error)}`);
-      });
+      this.removeOneShot(entry);
     }
+  }
+
+  private removeOneShot({ path, kind }: CacheEntry): void {
+    if (this.watches.covers(path)) return;
+    const type = kind === 'stat' ? 'data' : 'children';
+    // This fails if the watch has already fired, which is fine.
+    this.client.removeWatches(path, type).catch((error: unknown) => {
+      this.logger.debug(`${path}: ${String(error)}`);
+    });
   }
 
   private logFailure(what: string, action: Promise<unknown>): void {

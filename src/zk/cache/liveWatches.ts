@@ -24,8 +24,8 @@ export class LiveWatches {
   constructor(
     private readonly client: WatchingClient,
     private readonly logger: Logger,
-    /** Called if a list's persistent watch could not be set, so the list must be read again. */
-    private readonly onRefused: (path: ZPath) => void,
+    /** Called if a list's persistent watch could not be set or is gone, so the list must be read again. */
+    private readonly onUncovered: (path: ZPath) => void,
   ) {}
 
   get subtrees(): readonly ZPath[] {
@@ -51,12 +51,15 @@ export class LiveWatches {
     if (this.covers(path)) return true;
     if (this.isUnsupported) return false;
     this.lists.add(path);
-    this.client.addWatch(path, 'persistent').catch((error: unknown) => {
-      this.lists.delete(path);
-      if (ZkError.is(error, 'Unimplemented')) this.isUnsupported = true;
-      else if (!isGone(error)) this.logger.warn(`${path}: could not set watch: ${String(error)}`);
-      if (!isGone(error)) this.onRefused(path);
-    });
+    const added = this.client.addWatch(path, 'persistent');
+    added
+      .then(() => this.removeIfReleased(path))
+      .catch((error: unknown) => {
+        this.lists.delete(path);
+        if (ZkError.is(error, 'Unimplemented')) this.isUnsupported = true;
+        else if (!isGone(error)) this.logger.warn(`${path}: could not set watch: ${String(error)}`);
+        if (!isGone(error)) this.onUncovered(path);
+      });
     return true;
   }
 
@@ -128,6 +131,13 @@ export class LiveWatches {
       this.lists.delete(path);
       this.roots.delete(path);
     }
+  }
+
+  /** A request that waits out an outage sets its watch even if the list was released meanwhile. */
+  private async removeIfReleased(path: ZPath): Promise<void> {
+    if (this.covers(path)) return;
+    await this.remove(path);
+    this.onUncovered(path);
   }
 
   private async remove(path: ZPath): Promise<void> {

@@ -205,15 +205,18 @@ class NodeClient implements ZkClient {
 
   async removeWatches(path: ZPath, type: WatchType = 'any', options?: RequestOptions) {
     const { watches } = this.session;
-    // While disconnected the server holds no watches, so just make sure they aren't restored.
+    // While disconnected the server holds no watches, so make sure they aren't restored.
     if (this.state.kind !== 'connected') {
       watches.remove(path, type);
+      // A connection that is being set up may have restored them already. If not, this fails.
+      this.session.call(sessions.removeWatches, { path, type }).catch(() => undefined);
       return;
     }
     try {
       await this.session.call(sessions.removeWatches, { path, type }, options);
     } catch (error) {
-      if (!ZkError.is(error, 'ConnectionLoss')) throw error;
+      // The server has dropped the watches, but even a new session would restore them.
+      if (!ZkError.is(error, 'ConnectionLoss') && !ZkError.is(error, 'SessionExpired')) throw error;
       watches.remove(path, type);
     }
   }

@@ -24,6 +24,7 @@ import {
   NodeCache,
   pathOf,
   type TreeNode,
+  znodeId,
   type ZnodeNode,
 } from './nodes';
 import { failureNode, loadingNode, renderMessage, renderMore, trailingNodes } from './noteItems';
@@ -129,8 +130,9 @@ export class ConnectionsProvider implements vscode.TreeDataProvider<TreeNode>, D
       case 'message':
         return renderMessage(node);
       case 'znode': {
-        const generation = this.branches.get(idOf(node))?.generation ?? 0;
-        return renderZnode(node, {
+        const branch = this.branches.get(idOf(node));
+        const generation = branch?.generation ?? 0;
+        const item = renderZnode(node, {
           stat: session?.model.peekStat(node.path),
           isPresumedLeaf:
             this.branches.get(idOf(node.parent))?.isPresumedLeaf(baseName(node.path)) === true,
@@ -148,6 +150,12 @@ export class ConnectionsProvider implements vscode.TreeDataProvider<TreeNode>, D
           isBusy: this.refresher.isBusy(node),
           ...this.getBranchState(node),
         });
+        // VS Code won't ask for the children of a row without an arrow, so release the last ones here.
+        if (branch && !item.collapsibleState) {
+          void branch.update();
+          this.releaseHidden(branch, []);
+        }
+        return item;
       }
     }
   }
@@ -264,9 +272,8 @@ export class ConnectionsProvider implements vscode.TreeDataProvider<TreeNode>, D
   collapse(node: TreeNode): void {
     if (!isBranch(node)) return;
     // VS Code also fires this for items that just became expandable, such as a new connection.
-    if (!this.isOpen(node)) return;
+    if (this.isOpen(node)) this.expanded.remove(node.connectionId, pathOf(node));
     for (const { branch } of this.branchesWithin(node.connectionId, pathOf(node))) branch.dispose();
-    this.expanded.remove(node.connectionId, pathOf(node));
   }
 
   /** Refreshes on expand, because VS Code doesn't request children that it has shown before. */
@@ -288,11 +295,26 @@ export class ConnectionsProvider implements vscode.TreeDataProvider<TreeNode>, D
     void branch
       .update()
       .then((hasMore) => hasMore && !branch.isCollapsed && this.refresher.fireChanged(node));
+    this.releaseHidden(branch, branch.page.shown);
     const children = branch.displayed.map((name) =>
       this.nodes.znode(node, childPath(pathOf(node), name)),
     );
     if (branch.error !== undefined) return [failureNode(node, session, branch.error), ...children];
     return [...children, ...trailingNodes(node, branch)];
+  }
+
+  /** Releases the watches below the children that have left a page. VS Code fires no collapse event. */
+  private releaseHidden({ connectionId, path }: Branch, children: readonly string[]): void {
+    const shown = new Set(children);
+    const prefix = path === ROOT ? path : `${path}/`;
+    for (const branch of this.branches.values()) {
+      if (branch.connectionId !== connectionId || !branch.path.startsWith(prefix)) continue;
+      const [child] = branch.path.slice(prefix.length).split('/', 1);
+      if (!child || branch.isCollapsed) continue;
+      // A click on an outdated row can open a branch below one that is closed.
+      const top = this.branches.get(znodeId(connectionId, childPath(path, child)));
+      if (!shown.has(child) || top?.isCollapsed !== false) branch.dispose();
+    }
   }
 
   private ensureBranch(node: BranchNode, session: Session): Branch {
