@@ -43,7 +43,12 @@ function useSample(churn: boolean): () => Sample {
   let sample: Sample;
   beforeAll(async () => {
     // Use the default layout that users see, including rounded corners.
-    const settings = { 'window.density.layout': 'default', 'breadcrumbs.enabled': false };
+    const settings = {
+      'window.density.layout': 'default',
+      'breadcrumbs.enabled': false,
+      'editor.minimap.enabled': false,
+      'editor.wordWrap': 'on',
+    };
     sample = await openSample({ churn, settings, viewport: SIZE });
     await sample.workbench.closeEditors();
     return () => sample.close();
@@ -58,6 +63,7 @@ async function screenshot({ page }: Workbench, name: string, height = SIZE.heigh
   await page.mouse.move(SIZE.width / 2, SIZE.height - 2); // dismisses hovers
   const clip = { x: 0, y: 0, width: SIZE.width, height };
   await page.screenshot({ path: screenshotFile(name), clip, animations: 'disabled' });
+  expect(await page.locator('.notification-toast:visible').allInnerTexts()).toEqual([]);
 }
 
 /**
@@ -122,6 +128,24 @@ async function typeKey(workbench: Workbench): Promise<void> {
 describe('the static sample', () => {
   const sample = useSample(false);
 
+  it('captures the keys that move when a server leaves', async () => {
+    const { workbench } = sample();
+    const page = workbench.webview();
+    await workbench.hideSideBar();
+    await workbench.openFile('textbook.zkring.json');
+    await page.locator('h1', { hasText: 'of 100 keys' }).click();
+    await screenshot(workbench, 'keys');
+    await page
+      .getByRole('button', { name: /^Remove / })
+      .first()
+      .click();
+    await page.getByText('of 100 keys would get another server').first().waitFor();
+    await page.locator('h1').click();
+    await screenshot(workbench, 'moved');
+    await workbench.closeEditors();
+    await workbench.openContainer();
+  });
+
   it('captures the ring with a key and a what-if', async () => {
     const { workbench } = sample();
     await workbench.sideBar.collapse('Sample', 'services');
@@ -129,9 +153,12 @@ describe('the static sample', () => {
     await workbench.webview().locator('#sample-keys').click();
     await workbench.webview().locator('.dot').first().waitFor();
     await typeKey(workbench);
-    await screenshot(workbench, 'key');
     await workbench.webview().getByRole('button', { name: 'Remove 10.0.0.39' }).click();
-    await workbench.webview().locator('.result', { hasText: 'move' }).waitFor();
+    await workbench
+      .webview()
+      .getByText(`keys would get another server, including ${KEY}`)
+      .first()
+      .waitFor();
     await workbench.webview().locator('h1').click();
     await capture(workbench, 'ring');
     await workbench.sideBar.collapse('Sample', 'dubbo');
@@ -149,10 +176,41 @@ describe('the static sample', () => {
     await workbench.openContainer();
   });
 
+  it('captures a plan’s config files', async () => {
+    const { workbench } = sample();
+    const { quickInput, page } = workbench;
+    await workbench.openFile('search.zkplan.json');
+    await workbench.webview().getByRole('button', { name: 'Write Config Files…' }).click();
+    for (const step of [1, 2, 3]) {
+      await quickInput.title(`Write Config Files (${step}/3)`);
+      if (step === 2) await quickInput.fill('zk1.example.com, zk2.example.com, zk3.example.com');
+      await quickInput.accept();
+    }
+    // A preview that is still loading would swallow a keyboard shortcut.
+    const summary = page.locator('.tab', { hasText: 'PLAN.md' });
+    await summary.click({ button: 'middle' });
+    await summary.waitFor({ state: 'detached' });
+    await workbench.webview().getByText('up to date').first().waitFor();
+    await workbench.notifications.clear();
+    await workbench.hideSideBar();
+    await workbench.openFile('search.zkconfig/zoo.cfg');
+    await expect.poll(() => workbench.editorText()).toContain('tickTime');
+    await workbench.run('View: Move Editor into Next Group');
+    await page.locator('.editor-group-container').nth(1).getByText('tickTime').first().waitFor();
+    await workbench.webview().getByText('up to date').first().waitFor();
+    await screenshot(workbench, 'files');
+    await workbench.closeEditors();
+    await workbench.openContainer();
+  });
+
   it('captures History and the diff of a change', async () => {
     const { workbench, connectString } = sample();
     const [client, leaver] = await Promise.all([connect(connectString), connect(connectString)]);
     await workbench.expand('Sample', 'services', 'inventory');
+    await register(client, 'inventory-6');
+    await workbench.sideBar.click('Sample', 'services', 'inventory', 'inventory-6');
+    await expect.poll(() => workbench.editorText()).toContain('inventory-6');
+    await screenshot(workbench, 'tree');
     await workbench.expand('Sample', 'config', 'gateway');
     await workbench.sideBar.click('Sample', 'config', 'gateway', 'routes.json');
     await expect.poll(() => workbench.editorText()).toContain('lb://order-service');
@@ -160,20 +218,21 @@ describe('the static sample', () => {
     const history = workbench.pane('History').root;
     const line = (text: string) => history.locator('.monaco-list-row', { hasText: text }).first();
     await line('Watching').waitFor();
-    await register(leaver, 'inventory-6');
-    await line('inventory-6:8080 joined').waitFor();
+    await register(leaver, 'inventory-7');
+    await line('inventory-7:8080 joined').waitFor();
     await leaver.close();
-    await line('inventory-6:8080 left').waitFor();
+    await line('inventory-7:8080 left').waitFor();
     const routes = '/config/gateway/routes.json' as ZPath;
     const text = decodeUtf8((await client.getData(routes)).data) ?? '';
     await client.setData(routes, encodeUtf8(text.replace('1500', '2500')), -1);
     await line('routes.json').waitFor();
-    await register(client, 'inventory-7');
-    await line('inventory-7:8080 joined').waitFor();
     await line('routes.json').click();
     await workbench.page.locator('.monaco-diff-editor .line-insert').first().waitFor();
-    await workbench.sideBar.settled();
-    await screenshot(workbench, 'history');
+    // This comes last, because the tree marks a new znode only briefly.
+    await register(client, 'inventory-8');
+    await line('inventory-8:8080 joined').waitFor();
+    await workbench.row('inventory-8').waitFor();
+    await capture(workbench, 'history');
     await client.close();
     await workbench.closeEditors();
   });
@@ -231,5 +290,6 @@ describe('the sample without its Solr problem', () => {
   });
 });
 
+// The README shows the stills below the tour, so none of them is a frame.
 it('joins the screenshots into the tour', () =>
-  publish('tour', ['key', 'ring', 'health', 'history', 'plan']));
+  publish('tour', ['keys', 'moved', 'tree', 'files']));
