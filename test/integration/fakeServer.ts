@@ -54,12 +54,13 @@ export interface FakeServer {
   stop(): void;
 }
 
+const EXISTS = 3;
 const GET_DATA = 4;
 const PING = 11;
 const NO_NODE = -101;
 
 /**
- * Starts a server with scripted replies. It handles pings and the ClickHouse Keeper probe itself,
+ * Starts a server with scripted replies. It handles pings and the probes of its kind itself,
  * and passes all other requests to the script.
  */
 export async function startFakeServer(script: {
@@ -85,8 +86,7 @@ export async function startFakeServer(script: {
       const xid = body.int();
       const type = body.int();
       if (type === PING) connection.reply(xid);
-      else if (type === GET_DATA && isKeeperProbe(buffer, start, end))
-        connection.reply(xid, NO_NODE);
+      else if (isProbe(type, buffer.subarray(start, end))) connection.reply(xid, NO_NODE);
       else script.onRequest?.({ xid, type, body, connection });
     });
     socket.on('error', () => {});
@@ -114,7 +114,8 @@ export async function startFakeServer(script: {
   };
 }
 
-function isKeeperProbe(buffer: Buffer, start: number, end: number): boolean {
-  const request = buffer.subarray(start, end);
+function isProbe(type: number, request: Buffer): boolean {
+  if (type === EXISTS) return request.includes('/zookeeper/config');
+  if (type !== GET_DATA) return false;
   return ['/keeper/feature_flags', '/keeper/api_version'].some((path) => request.includes(path));
 }

@@ -134,8 +134,8 @@ export class LiveUpdates extends DisposableOwner {
 
   async unwatchSubtree(root: ZPath): Promise<void> {
     await this.watches.unwatchSubtree(root);
-    this.rewatch(root);
-    this.reload(this.cacheEntries.all().filter(({ path }) => isWithin(path, root)));
+    // Removing the watches of the lists in the subtree also removed their one-shot watches.
+    for (const { path } of this.cacheEntries.all()) if (isWithin(path, root)) this.rewatch(path);
     this.changed.fire();
   }
 
@@ -226,7 +226,8 @@ export class LiveUpdates extends DisposableOwner {
   }
 
   private removeOneShot({ path, kind }: CacheEntry): void {
-    if (this.watches.covers(path)) return;
+    // Before 3.9, this would remove a persistent watch on the same path too.
+    if (this.watches.isSetOn(path)) return;
     const type = kind === 'stat' ? 'data' : 'children';
     // This fails if the watch has already fired, which is fine.
     this.client.removeWatches(path, type).catch((error: unknown) => {

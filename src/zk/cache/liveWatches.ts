@@ -37,6 +37,11 @@ export class LiveWatches {
     return this.lists.has(path) || this.subtreeOf(path) !== undefined;
   }
 
+  /** Whether a persistent or recursive watch is set on this very path. */
+  isSetOn(path: ZPath): boolean {
+    return this.lists.has(path) || this.roots.has(path);
+  }
+
   /** The root of the watched subtree that contains the path, if any. */
   subtreeOf(path: ZPath): ZPath | undefined {
     for (const root of this.roots.keys()) if (isWithin(path, root)) return root;
@@ -66,7 +71,8 @@ export class LiveWatches {
   /** Returns false if the list wasn't watched. */
   async unwatchList(path: ZPath): Promise<boolean> {
     if (!this.lists.delete(path)) return false;
-    await this.remove(path);
+    // A recursive watch that is on its way replaces this one, and would be removed in its place.
+    if (this.roots.get(path) !== 'watched') await this.remove(path);
     return true;
   }
 
@@ -74,12 +80,14 @@ export class LiveWatches {
   async watchSubtree(root: ZPath): Promise<void> {
     // Set the state first: events that arrive with the reply may already trigger `suspend`.
     const before = this.roots.get(root);
+    const wasListed = this.lists.has(root);
     this.roots.set(root, 'watched');
     try {
       await this.client.addWatch(root, 'recursive');
     } catch (error) {
       if (!before || ZkError.is(error, 'Unimplemented')) this.roots.delete(root);
       else if (this.roots.has(root)) this.roots.set(root, before);
+      if (wasListed) await this.removeIfReleased(root);
       throw error;
     }
     const inside = [...this.lists].filter((path) => isWithin(path, root));

@@ -215,9 +215,10 @@ class NodeClient implements ZkClient {
     try {
       await this.session.call(sessions.removeWatches, { path, type }, options);
     } catch (error) {
-      // The server has dropped the watches, but even a new session would restore them.
-      if (!ZkError.is(error, 'ConnectionLoss') && !ZkError.is(error, 'SessionExpired')) throw error;
-      watches.remove(path, type);
+      const isDropped = ZkError.is(error, 'ConnectionLoss') || ZkError.is(error, 'SessionExpired');
+      // The watches end with the connection, but even a new session would restore them.
+      if (isDropped || ZkError.is(error, 'Unimplemented')) watches.remove(path, type);
+      if (!isDropped) throw error;
     }
   }
 

@@ -4,8 +4,8 @@ import { OpCode } from '../wire/protocol';
 import type { Capabilities } from './capabilities';
 import { writeAuth } from './handshake';
 import { atRoot, type Operation } from './operation';
-import { getData } from './operations';
-import { saslStep } from './sessionOperations';
+import { exists, getData } from './operations';
+import { CONFIG_PATH, saslStep } from './sessionOperations';
 import type { PersistentMode, Watches } from './watches';
 
 /**
@@ -61,8 +61,12 @@ export async function setUpSession(context: SessionSetupContext): Promise<void> 
   await Promise.all(
     credentials.map((credential) => call(auth, credential).catch(rethrowAuthError)),
   );
-  if (!capabilities.isIdentified(address))
-    capabilities.identify(address, await detectKeeperOpCodes(call));
+  if (!capabilities.isIdentified(address)) {
+    const [extras, isOld] = await Promise.all([detectKeeperOpCodes(call), lacksConfig(call)]);
+    capabilities.identify(address, extras);
+    // Trying it would drop the connection when the user collapses a row or closes a document.
+    if (isOld) capabilities.recordReply(address, OpCode.removeWatches, true);
+  }
   const lacksAll = capabilities.lacks(address, OpCode.setWatches);
   if (lacksAll || capabilities.lacks(address, OpCode.setWatches2)) {
     const hadOneShot = lacksAll && watches.dropOneShot();
@@ -86,6 +90,17 @@ function rethrowAuthError(error: unknown): never {
     ZkError.is(error, 'NotSupported') ||
     ZkError.is(error, 'SessionClosedRequireSaslAuth');
   throw isFinal ? new CredentialsRefused(error.message, { cause: error }) : error;
+}
+
+/** Whether the configuration znode is missing. It came with ZooKeeper 3.5, like `removeWatches`. */
+async function lacksConfig(call: SessionSetupContext['call']): Promise<boolean> {
+  try {
+    await call(atRoot(exists), { path: CONFIG_PATH });
+    return false;
+  } catch (error) {
+    if (error instanceof ZkError && error.serverCode !== undefined) return error.code === 'NoNode';
+    throw error;
+  }
 }
 
 /** ClickHouse's `KeeperFeatureFlag::MULTI_READ` and `KeeperApiVersion::WITH_MULTI_READ`. */

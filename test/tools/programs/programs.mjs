@@ -67,6 +67,7 @@ export const PROGRAMS = {
     usedBy: [
       'certificates.long.test',
       'polling.long.test',
+      'releasedWatches.test: on release',
       'habits.long.test',
       'members.long.test',
       'upgrade.long.test',
