@@ -247,7 +247,8 @@ describe('architecture', () => {
 
   it('assigns through a tuple literal only to swap values', () => {
     // The lookbehinds skip type annotations.
-    const TUPLES = /(?<!:|readonly)\s\[([^,;\n]+),[^;\n]+(?<!\[)\] = \[((?:[^[\];]|\[[^[\]]*\])+)\];/g;
+    const TUPLES =
+      /(?<!:|readonly)\s\[([^,;\n]+),[^;\n]+(?<!\[)\] = \[((?:[^[\];]|\[[^[\]]*\])+)\];/g;
     const wrong = [...files, ...sourceFiles('test')].flatMap((file) =>
       [...readFileSync(join(project, file), 'utf8').matchAll(TUPLES)]
         .filter(([, firstTarget = '', values = '']) => {

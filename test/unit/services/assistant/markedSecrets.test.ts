@@ -159,9 +159,15 @@ const METRIC_RULES = `admin-server-open certificate-expiring clients-unbalanced 
 it('has a case for every tool, application, tree rule and server rule', () => {
   expect(Object.keys(CALLS).sort()).toEqual(Object.keys(TOOLS).sort());
   const rules = SCENES.map(({ rule }) => rule);
-  expect(rules).toEqual(expect.arrayContaining(listRules(skipTreeRules())));
+  const treeRules = listRules(skipTreeRules()).filter((rule) => !rules.includes(rule));
+  expect(treeRules, 'Add these rules to SCENES').toEqual([]);
   const known = [...rules, ...METRIC_RULES.map((rule) => `zookeeper/${rule}`)];
-  expect(known).toEqual(expect.arrayContaining(listRules(checkServers(observeThree(5)))));
+  const serverRules = listRules(checkServers(observeThree(5))).filter(
+    (rule) => !known.includes(rule),
+  );
+  expect(serverRules, 'Add these rules to METRIC_RULES, or to SCENES if they show znodes').toEqual(
+    [],
+  );
   for (const { name } of APPLICATIONS.filter((application) => 'diagnose' in application))
     expect(rules.join()).toContain(`${name.toLowerCase()}/`);
 });
