@@ -24,19 +24,23 @@ const HINT_MS = 8_000;
 /** The commands that create, delete, copy and move znodes, edit ACLs and quotas, and undo changes. */
 export function registerEdit(services: Services): Disposable {
   const { selection, treeSelection, moves, log } = services;
-  const show = (connectionId: string, path: ZPath, from: ZPath): void =>
-    treeSelection.follow({ connectionId, path: from }, { connectionId, path });
-  const context = {
-    ...services,
-    follow: (connectionId: string, source: ZPath, target: ZPath): Promise<void> => {
-      show(connectionId, target, source);
-      return moves.notify(connectionId, source, target);
-    },
-    describeTime,
-    compareWithJournaled,
-    sources: dataSources,
-    show,
+  /** @param highlighted the selection when the command began, which a right-click leaves elsewhere */
+  const createContext = (highlighted: readonly ZnodeLocation[]) => {
+    const show = (connectionId: string, path: ZPath, from: ZPath): void =>
+      treeSelection.follow([{ connectionId, path: from }, ...highlighted], { connectionId, path });
+    return {
+      ...services,
+      follow: (connectionId: string, source: ZPath, target: ZPath): Promise<void> => {
+        show(connectionId, target, source);
+        return moves.notify(connectionId, source, target);
+      },
+      describeTime,
+      compareWithJournaled,
+      sources: dataSources,
+      show,
+    };
   };
+  const context = createContext([]);
   let lastWrite: WriteEntry | undefined;
   const writes = services.sessions.onDidWrite((write) => (lastWrite = write));
   const clipboard = lazy(async () => {
@@ -48,7 +52,11 @@ export function registerEdit(services: Services): Disposable {
   });
   const copy = async (command: CopyCommand, args: unknown[]): Promise<void> => {
     const selected = await selection.resolveContext(args);
-    return (await import('./copy')).copyZnodes(command, selected, context);
+    return (await import('./copy')).copyZnodes(
+      command,
+      selected,
+      createContext(treeSelection.read()),
+    );
   };
   const putOnClipboard = async (command: CopyCommand, args: unknown[]): Promise<void> => {
     const selected = await selection.resolveAll(args);
@@ -58,7 +66,7 @@ export function registerEdit(services: Services): Disposable {
   const commands = registerCommands(log, {
     [Commands.znodeCreate]: async (...args) => {
       const parent = await selection.resolveContext(args);
-      return (await import('./create')).createChild(parent, context);
+      return (await import('./create')).createChild(parent, createContext(treeSelection.read()));
     },
     [Commands.znodeDelete]: async (...args) => {
       const places = await selection.resolveAll(args);

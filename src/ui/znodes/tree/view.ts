@@ -179,17 +179,21 @@ export class ConnectionsView extends DisposableOwner {
 
   /**
    * Loads and selects a znode's row, unless the user moves to another one in the meantime.
-   * @param from the row at which the command has started, if that was before this call
+   * @param from the rows at which the command has started, if that was before this call
    */
   async reveal(
     znode: ZnodeLocation,
-    { focus = true, from }: { readonly focus?: boolean; readonly from?: ZnodeLocation } = {},
+    {
+      focus = true,
+      from,
+    }: { readonly focus?: boolean; readonly from?: readonly ZnodeLocation[] } = {},
   ): Promise<void> {
-    const start = from ?? (await this.readCursor());
+    const starts = from ?? [await this.readCursor()];
     const hasMoved = async (): Promise<boolean> => {
       const cursor = await this.readCursor();
-      const unmoved = [start, znode, this.leftBehind];
-      return !!start && !!cursor && !unmoved.some((row) => row && isSameLocation(row, cursor));
+      if (!starts[0] || !cursor) return false;
+      const unmoved = [...starts, znode, this.leftBehind];
+      return !unmoved.some((row) => row && isSameLocation(row, cursor));
     };
     // Loading also scrolls.
     if (from && (await hasMoved())) return;
