@@ -292,7 +292,7 @@ describe('the installed extension with no folder and no connection', { tags: 'we
       await follow('Plan your capacity', 'plan your own ensemble');
       await acceptDefaultPlan();
       await page.getByRole('button', { name: 'Check Ensemble' }).click();
-      await page.getByText(/compared with .*solr/).waitFor();
+      await page.getByText('compared with solr.zkplan.json').waitFor();
       await plan.click();
       await heading('is enough');
       await workbench.run('File: Save');

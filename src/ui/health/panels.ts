@@ -38,7 +38,7 @@ import { hasRealServers } from '../shared/prompts/chooseSession';
 import type { Prompter } from '../shared/prompts/prompter';
 import type { Services } from '../shared/services';
 import { plainText } from '../shared/text/plainText';
-import { findPlans, isPlanUri } from '../shared/znodes/planUri';
+import { findPlans, isPlanUri, labelPlan } from '../shared/znodes/planUri';
 import { znodeUri } from '../shared/znodes/uri';
 import { requireSession } from '../shared/znodes/znodeSelection';
 import { BalanceSection } from './balanceSection';
@@ -348,7 +348,7 @@ class PlanWatcher implements Disposable {
   /** Rereads the plan. If it is unusable, reports the problem and keeps watching. */
   private async update(uri: vscode.Uri, watch: Disposable): Promise<void> {
     const read = ++this.reads;
-    const file = displayName(vscode.workspace.asRelativePath(uri));
+    const file = displayName(labelPlan(uri));
     const plan = await loadPlan(uri).catch((error: unknown) => {
       const reason = l10n.t('The plan {0} cannot be used: {1}', file, messageOf(error));
       const gap = { system: 'zookeeper', rule: 'plan-differs', subject: l10n.t('Plan'), reason };

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import * as vscode from 'vscode';
 import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
@@ -5,6 +6,14 @@ import type { Prompter } from '../prompts/prompter';
 
 export const isPlanUri = ({ path, scheme }: vscode.Uri): boolean =>
   path.endsWith('.zkplan.json') && scheme !== 'git' && scheme !== 'zk';
+
+/** Names a plan by its path in the workspace. Any other, such as the sample, gets its file name. */
+export function labelPlan(uri: vscode.Uri): string {
+  const { workspace } = vscode;
+  return workspace.getWorkspaceFolder(uri)
+    ? workspace.asRelativePath(uri)
+    : posix.basename(uri.path);
+}
 
 const MAX_PLANS = 200;
 

@@ -10,6 +10,7 @@ import { findColumnShowing } from '../../../shared/host/editors';
 import { showOrOffer } from '../../../shared/host/focus';
 import { createInputEdit } from '../../../shared/host/planEdit';
 import { plainText } from '../../../shared/text/plainText';
+import { labelPlan } from '../../../shared/znodes/planUri';
 
 /**
  * Parses a plan document.
@@ -18,7 +19,7 @@ import { plainText } from '../../../shared/text/plainText';
 export function readPlanText(document: vscode.TextDocument): PlanDocument {
   const read = parsePlan(document.getText());
   if (!isProblems(read)) return read;
-  const name = plainText(vscode.workspace.asRelativePath(document.uri));
+  const name = plainText(labelPlan(document.uri));
   throw new UserError(l10n.t('{0} is not a valid plan: {1}', name, read[0]?.message ?? ''));
 }
 
@@ -27,7 +28,7 @@ export async function showPlan(uri: vscode.Uri): Promise<void> {
   const own = uri.toString();
   const viewColumn =
     findColumnShowing((shown) => shown.toString() === own) ?? vscode.ViewColumn.Active;
-  await showOrOffer(vscode.workspace.asRelativePath(uri), () =>
+  await showOrOffer(labelPlan(uri), () =>
     vscode.commands.executeCommand('vscode.openWith', uri, PLAN_EDITOR, {
       preview: false,
       viewColumn,

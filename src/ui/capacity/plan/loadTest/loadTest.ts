@@ -19,7 +19,7 @@ import { PlanCommands } from '../../../shared/host/contributions';
 import { chooseRealSession } from '../../../shared/prompts/chooseSession';
 import { withProgressNotification } from '../../../shared/prompts/progress';
 import type { Services } from '../../../shared/services';
-import { findPlanUri } from '../../../shared/znodes/planUri';
+import { findPlanUri, labelPlan } from '../../../shared/znodes/planUri';
 import { getConnectionId } from '../../../shared/znodes/znodeLocation';
 import { requireSession } from '../../../shared/znodes/znodeSelection';
 import { applyInputs } from '../live/planDocument';
@@ -36,10 +36,7 @@ export async function loadTest(services: Services, target: unknown): Promise<voi
   const plan = named === undefined ? findPlanUri(target) : undefined;
   const facts =
     plan &&
-    readTestedPlan(
-      vscode.workspace.asRelativePath(plan),
-      (await vscode.workspace.openTextDocument(plan)).getText(),
-    );
+    readTestedPlan(labelPlan(plan), (await vscode.workspace.openTextDocument(plan)).getText());
   if (typeof facts === 'string') throw new UserError(facts);
   const stepped = facts && designSteppedTest(facts);
   const test = stepped ?? BURST;
