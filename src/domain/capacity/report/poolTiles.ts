@@ -14,10 +14,16 @@ function explainCount(pool: PoolChoice): string {
   const { servers, spares, name } = pool.size.binding;
   const { groupSize = 1 } = pool.load;
   const cause = servers > 1 ? name : l10n.t('the load');
-  const count =
+  const planned =
     spares > 0
       ? l10n.t('{0} for {1}, and {2} spare', servers, cause, spares)
       : l10n.t('{0} for {1}', servers, cause);
+  // Memory, disks and copies get no spare, so they may need the servers that are spare for requests.
+  const most = pool.size.needs.reduce((a, b) => (b.servers > a.servers ? b : a));
+  const count =
+    most.servers > servers
+      ? l10n.t('{0}, but {1} are needed for {2}', planned, most.servers, most.name)
+      : planned;
   if (groupSize > 1)
     return l10n.t('{0}; ordered as {1} × {2} copies', count, countPrimaries(pool), groupSize);
   const more = pool.size.servers - servers - spares;

@@ -125,7 +125,7 @@ export function describeMovement(
 export const describeModulo = ({ moduloMoved }: ExplainedMovement): string =>
   moduloMoved === undefined
     ? ''
-    : l10n.t('Modulo hashing would move {0}.', sharePercent(moduloMoved));
+    : l10n.t('Modulo hashing would move {0} of the hash space.', sharePercent(moduloMoved));
 
 /** Formats the parts of a total, rounded to its last digit so that they visibly add up. */
 function formatParts(parts: readonly number[]): string[] {

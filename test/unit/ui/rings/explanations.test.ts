@@ -319,7 +319,7 @@ describe('the words for a what-if', () => {
     expect(describeMovement(movement, 'space')).toBe(
       'Of the keys that move: all from 10.0.2.10:6379.',
     );
-    expect(describeModulo(movement)).toBe('Modulo hashing would move 75%.');
+    expect(describeModulo(movement)).toBe('Modulo hashing would move 75% of the hash space.');
     expect(describeModulo(removeFirst('nginx-hash'))).toBe('');
   });
 

@@ -47,6 +47,12 @@ describe('a plan with a pool', () => {
     );
   });
 
+  it('says so if the data needs the spare server', () => {
+    // One server of 8 GiB handles the requests, but can't hold 9.9 GiB.
+    const { tiles } = report(planOf('cache', {}, { pool: { cores: 4 } }));
+    expect(tiles[0]?.reason).toBe('1 for the load, and 1 spare, but 2 are needed for memory');
+  });
+
   const LARGE = { slots: 64, requestsPerSecond: 20_000, memoryBytes: 1e12, diskBytes: 1e14 };
 
   // A server may use 70% of 10 Gbit/s.
