@@ -100,7 +100,7 @@ function Row({ group, hasLead }: { readonly group: Group; readonly hasLead: bool
             {l10n.t('Rolling Restart…')}
           </ActionButton>
         )}
-        {group.some((finding) => finding.operation === 'changeMembers') && (
+        {status.hasServers && group.some((finding) => finding.operation === 'changeMembers') && (
           <ActionButton look="link" message={{ type: 'changeMembers' }}>
             {l10n.t('Change Members…')}
           </ActionButton>

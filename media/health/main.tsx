@@ -57,6 +57,7 @@ let limits: LimitsState | undefined;
 let chartHistory: ChartHistoryUpdate | undefined;
 let sessions: SessionTable | undefined;
 let rows: readonly ChartRow[] = [];
+let lastPlanUri = saved?.planUri;
 let wasWatched: boolean | undefined;
 
 /** Renders the sections, with the answer first and the details last. Each calls `useHealth`. */
@@ -151,6 +152,12 @@ listen((received) => {
   show();
   // A rollout's progress and its Stop button are at the top.
   if (isRolling() && !wasRolling) scrollToTop();
+  // So are the findings of a comparison with another plan.
+  const planUri = snapshot?.state.planUri;
+  if (planUri && planUri !== lastPlanUri) {
+    lastPlanUri = planUri;
+    scrollToTop();
+  }
 });
 onThemeChange(show);
 window.addEventListener('focus', reportWatching);

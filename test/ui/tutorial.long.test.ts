@@ -204,6 +204,8 @@ describe('the tutorial', { tags: 'tutorial', timeout: 300_000 }, () => {
     await expect.poll(() => workbench.page.locator('iframe.webview:visible').count()).toBe(1);
     await click(next('Check Ensemble'));
     await see(next('Voters'));
+    // The sandbox can't be resized.
+    expect(await page().getByText('Change Members…').count()).toBe(0);
   });
 
   it('has the same code and figures in Chinese', () => {

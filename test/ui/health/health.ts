@@ -197,9 +197,14 @@ export const healthPage = (scene: () => HealthScene) =>
       const file = join(workbench.workspace, PLAN);
       const plan = JSON.stringify({ version: 2, ensemble: { voters: 5 } });
       await writeFile(file, plan);
+      const readScroll = () => page().locator('body').evaluate('scrollY');
+      await unfold(workbench, 'charts');
+      await charts().last().scrollIntoViewIfNeeded();
+      await expect.poll(readScroll).toBeGreaterThan(0);
       await workbench.openFile(PLAN);
       await button('Check Ensemble').click();
       await page().getByText(`compared with ${PLAN}`).waitFor();
+      await expect.poll(readScroll).toBe(0);
       await finding('ensemble-too-small').first().waitFor();
       await button('Set ensemble.voters to 3 in the Plan').click();
       await workbench.tab(PLAN).and(workbench.page.locator('.dirty.active')).waitFor();

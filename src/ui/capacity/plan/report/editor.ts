@@ -18,6 +18,7 @@ import { reportError } from '../../../shared/host/commands';
 import { Commands, PlanCommands } from '../../../shared/host/contributions';
 import { createInputEdit } from '../../../shared/host/planEdit';
 import { WebviewHost } from '../../../shared/host/webviewHost';
+import { hasRealServers } from '../../../shared/prompts/chooseSession';
 import type { Services } from '../../../shared/services';
 import { FilesWatcher } from '../files/filesWatcher';
 
@@ -82,6 +83,8 @@ export class PlanEditor {
   private describeSize(): string | undefined {
     if (!this.ensemble) return undefined;
     const { connectionId, sample } = this.ensemble;
+    // This text leads to *Change Members…*, which the sandbox refuses.
+    if (!hasRealServers(this.context.connections, connectionId)) return undefined;
     const plan = parsePlan(this.document.getText());
     const facts = isProblems(plan) ? plan : planFacts(plan.input);
     const [difference] = isProblems(facts) ? [] : compareMembers({ samples: [sample], facts });
