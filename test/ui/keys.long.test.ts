@@ -118,6 +118,8 @@ describe.each([false, true])('ten tasks, with production %s', { tags: 'keys' }, 
     await press('Control+Z');
     await confirmOnProduction();
     await expect.poll(() => read('cfg/renamed')).toBe('new');
+    // The restored row moves the ones that are clicked next.
+    await workbench.row('renamed').waitFor();
 
     task = 'copy';
     await select('three');
