@@ -1,4 +1,4 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Client } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
@@ -139,15 +139,18 @@ export const TASKS: Readonly<Record<string, Task>> = {
     expect(JSON.stringify(await client.callTool(call))).toMatch(/\bone\b/);
     await client.close();
   },
-  async history({ servers, isBefore }, root) {
+  async history({ servers, isBefore, isStandalone }, root) {
     const folders = servers.map(({ dataDir }) => dataDir);
     const history = await zkw(['history', ...folders, `${root}/a`]);
     expect(history.code, history.stderr).toBe(0);
     expect(JSON.parse(history.stdout)).toMatchObject({ type: 'create', data: 'one' });
     const { code, stdout } = await zkw(['check', ...folders.flatMap((one) => ['--data', one])]);
-    // A young 3.4 server has no snapshot yet.
-    expect(code, stdout).toBe(isBefore('3.5') ? 1 : 0);
-    if (isBefore('3.5')) expect(stdout).toContain('3.5 and later won’t start');
+    // A young 3.4 server has no snapshot yet, unless it got one when it joined its leader.
+    const files = await Promise.all(folders.map((one) => readdir(join(one, 'version-2'))));
+    const hasSnapshot = files.flat().some((name) => name.startsWith('snapshot.'));
+    const hasOnlyLogs = isBefore('3.5') && (isStandalone || !hasSnapshot);
+    expect(code, stdout).toBe(hasOnlyLogs ? 1 : 0);
+    if (hasOnlyLogs) expect(stdout).toContain('3.5 and later won’t start');
   },
   async top({ exits, address, isBefore, isStandalone }) {
     const isPartial = isBefore('3.6') || isStandalone;
