@@ -139,6 +139,8 @@ export class TreeRefresher<Row> implements Disposable {
   markLoaded(row?: Row): void {
     if (row && !this.rows) return;
     this.late.delete(this.acknowledge(row));
+    // This answer is up to date. Drawing the same rows again could drop a click on a checkbox.
+    if (!this.rows) this.held.delete(ROOT_KEY);
   }
 
   /** Call this from `getTreeItem`, which is the only sign that a queued refresh has started. */

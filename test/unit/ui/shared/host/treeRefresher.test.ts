@@ -172,6 +172,21 @@ describe('TreeRefresher', () => {
     });
   });
 
+  it.each([
+    ['skips a refresh that a load of the whole tree has overtaken', undefined, 0],
+    ['still refreshes the whole tree after the load of one row', 'a', 1],
+  ])('%s', async (_, row, count) => {
+    const whole = new TreeRefresher<string>();
+    const listener = vi.fn();
+    whole.onDidFire(listener);
+    whole.markLoaded();
+    whole.fire();
+    whole.markLoaded(row);
+    await advance(1_000);
+    expect(listener).toHaveBeenCalledTimes(count);
+    whole.dispose();
+  });
+
   it('is silent until the view has loaded', async () => {
     const unloaded = new TreeRefresher<string>();
     const listener = vi.fn();
