@@ -16,9 +16,17 @@ export function displayName(name: string, limit = 200): string {
   return shorten(escapeDeceptive(maskNames(name)), limit);
 }
 
-/** Like `displayName`, but keeps the last name of the path whole if there is room for it. */
+/**
+ * Like `displayName`, but keeps the last name of the path whole if there is room for it. A path that
+ * is too long first loses the UUID prefix of a sequential name.
+ */
 export function displayPath(path: string, limit: number): string {
-  const text = displayName(path, Infinity);
+  const whole = displayName(path, Infinity);
+  if (whole.length <= limit) return whole;
+  const text = whole
+    .split('/')
+    .map((part) => (parseSequence(part) === undefined ? part : part.replace(LEADING_UUID, '…')))
+    .join('/');
   const name = text.slice(text.lastIndexOf('/'));
   const room = limit - name.length;
   return room < 3 ? shorten(text, limit) : shorten(text.slice(0, -name.length), room) + name;

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   displayName,
+  displayPath,
   readableName,
   shorten,
   readablePath,
@@ -172,4 +173,10 @@ describe('readablePath', () => {
     ],
     ['/a/100%/b%E2%80%AE', '/a/100%/b\\u{202e}'],
   ])('decodes %s', (path, expected) => expect(readablePath(path)).toBe(expected));
+});
+
+it('drops the UUID of a contender before it cuts the name of the lock', () => {
+  const path = '/locks/nightly-report/_c_ab9d1ce2-0000-4000-8000-0123456789ab-lock-0000000004';
+  expect(displayPath(path, 60)).toBe('/locks/nightly-report/…lock-0000000004');
+  expect(displayPath(path, Infinity)).toBe(path);
 });
