@@ -2,6 +2,7 @@ import * as l10n from '../../../base/l10n';
 import { decodeUtf8 } from '../../../domain/common/textCoding';
 import { shorten } from '../../../domain/znodes/displayName';
 import { readJavaString } from '../../../domain/znodes/values/javaString';
+import { isSecretName, isSecretText } from '../../../domain/znodes/values/secrets';
 
 /**
  * A larger value opens as a preview. This is ZooKeeper's default `jute.maxbuffer`, so only
@@ -13,6 +14,9 @@ const MAX_CHARACTERS = 60;
 
 /** How much of the common text precedes the first difference in an excerpt. */
 const LEAD_CHARACTERS = 20;
+
+/** A longer value is hidden, because checking it for secrets takes quadratic time. */
+const MAX_CHECKED_LENGTH = 2_000;
 
 const toLine = (data: Uint8Array) =>
   (readJavaString(data) ?? decodeUtf8(data))?.replace(/\s+/g, ' ').trim();
@@ -33,4 +37,16 @@ export function formatExcerpt(data: Uint8Array, other?: Uint8Array): string {
   // The cut may split a surrogate pair.
   const rest = text.slice(same - LEAD_CHARACTERS).replace(/^\p{Cs}/u, '');
   return shorten(`…${rest}`, MAX_CHARACTERS);
+}
+
+/**
+ * Like `formatExcerpt`, but returns `•••` if the path or either value suggests a secret. It checks
+ * the whole values, because an excerpt may have lost the key or the `@` that marks one.
+ */
+export function formatMaskedExcerpt(path: string, data: Uint8Array, other?: Uint8Array): string {
+  const hasSecret = [data, other].some((value) => {
+    const text = (value && toLine(value)) ?? '';
+    return text.length > MAX_CHECKED_LENGTH || isSecretText(text);
+  });
+  return hasSecret || isSecretName(path) ? '•••' : formatExcerpt(data, other);
 }

@@ -12,7 +12,7 @@ import { ZkError } from '../../../zk/api/errors';
 import { describeWriteError } from '../../../zk/api/errorText';
 import type { Services } from '../../shared/services';
 import { SingleWrite, type ChangeServices } from '../../shared/znodes/runChange';
-import { formatExcerpt } from '../../shared/znodes/valueText';
+import { formatMaskedExcerpt } from '../../shared/znodes/valueText';
 
 /** Identifies one value among a path's earlier values. */
 export type ValueVersion = Pick<EarlierValue, 'czxid' | 'version'>;
@@ -59,12 +59,12 @@ export async function chooseEarlier(
   return ui.pick({
     title: l10n.t('Compare {0} with Earlier Value', name),
     placeholder: [
-      l10n.t('Now: {0}', formatExcerpt(now.data, earlier[0]?.data)),
+      l10n.t('Now: {0}', formatMaskedExcerpt(path, now.data, earlier[0]?.data)),
       ...(isOthers ? [l10n.t('by somebody else')] : []),
       describeTime(now.stat.mtime),
     ].join(' · '),
     items: earlier.map((value) => ({
-      label: formatExcerpt(value.data, now.data),
+      label: formatMaskedExcerpt(path, value.data, now.data),
       detail: [
         ...(isOurs(value) ? [l10n.t('by you')] : []),
         describeTime(value.mtime),

@@ -1,6 +1,7 @@
 import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { sentences } from '../../../domain/common/joinText';
+import { isPublicAcl } from '../../../domain/znodes/acl';
 import { displayName } from '../../../domain/znodes/displayName';
 import { isWithin, ROOT, type ZPath } from '../../../domain/znodes/path';
 import type { ApplyOutcome, Refusal } from '../../../services/znodes/changes/changePlan';
@@ -27,6 +28,7 @@ import {
   type UndoEntry,
   type UndoRecord,
 } from '../../../services/znodes/undo/journal';
+import { chrootOf } from '../../../zk/api/connectString';
 import type { WriteEntry } from '../../../zk/api/writer';
 import { Commands } from '../../shared/host/contributions';
 import { Canceled, type Prompter } from '../../shared/prompts/prompter';
@@ -37,7 +39,7 @@ import {
   type ChangeServices,
 } from '../../shared/znodes/runChange';
 import { findRunningChange } from '../../shared/znodes/runningChange';
-import { formatExcerpt } from '../../shared/znodes/valueText';
+import { formatMaskedExcerpt } from '../../shared/znodes/valueText';
 
 export interface UndoContext extends ChangeServices {
   /** Formats a timestamp for display. */
@@ -146,7 +148,7 @@ export async function undoChange(
   const { outcome } = await flow.commit(
     review,
     value
-      ? withValues(question, record, value, context)
+      ? withValues(question, record, value, chrootOf(flow.session.options.connectString), context)
       : { ...question, details: [...question.details, ...previewRestore(review, plan.settled)] },
     l10n.t('Undoing “{0}”', change),
   );
@@ -162,19 +164,24 @@ export async function undoChange(
   if (isMovedBack && source && target) await context.follow(flow.session.id, target, source);
 }
 
-/** For a single save: quotes both values, and offers to compare them in full. */
+/** For a single save: quotes both values unless they may be secret, and offers to compare them in full. */
 function withValues(
   question: ChangeConfirmation,
   { connectionId, afterImages: [written] }: UndoRecord,
   before: BeforeImage,
+  chroot: string,
   { compareWithJournaled }: UndoContext,
 ): ChangeConfirmation {
+  const quote = (data: Uint8Array, other: Uint8Array | undefined): string =>
+    before.acl && isPublicAcl(before.acl)
+      ? formatMaskedExcerpt(chroot + before.path, data, other)
+      : '•••';
   return {
     ...question,
     details: [
       ...question.details,
-      ...(written?.data ? [l10n.t('Now: {0}', formatExcerpt(written.data, before.data))] : []),
-      l10n.t('Before: {0}', formatExcerpt(before.data, written?.data)),
+      ...(written?.data ? [l10n.t('Now: {0}', quote(written.data, before.data))] : []),
+      l10n.t('Before: {0}', quote(before.data, written?.data)),
     ],
     alternative: {
       label: l10n.t('Compare'),

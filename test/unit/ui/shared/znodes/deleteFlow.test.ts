@@ -443,6 +443,20 @@ describe('the delete command', () => {
     expect(user.asked.at(-1)).toMatch(/Now: …a+ limit=250 z.*\nBefore: …a+ limit=100 z/);
   });
 
+  it.each([
+    ['a field', '{"password":"hunter2"}', '{"password":"newpw9"}'],
+    ['only one of the values', 'password=hunter2', 'newpw9'],
+    [
+      'a URL that the excerpt cuts',
+      ...['hunter2', 'newpw9'].map((word) => `db://me:${word}${'-'.repeat(40)}@${'h'.repeat(80)}`),
+    ],
+  ])('withholds a password in %s', async (_, ...texts) => {
+    const both = as({ press: 'Compare' });
+    for (const text of texts) await journaledSave(client, both.undo, path('/leaf'), text);
+    await expect(undoNewest(both)).rejects.toBeInstanceOf(Canceled);
+    expect(user.asked.at(-1)).toContain('Now: •••\nBefore: •••');
+  });
+
   it('previews the value to restore when a znode was saved twice', async () => {
     const both = as({ press: 'Compare' });
     for (const text of ['second', 'third']) {
