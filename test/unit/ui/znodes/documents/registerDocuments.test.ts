@@ -1,0 +1,29 @@
+import { expect, test, vi } from 'vitest';
+import { PLACEHOLDER_LANGUAGE, SCHEME } from '../../../../../src/ui/shared/host/contributions';
+import type { ZnodeFileSystem } from '../../../../../src/ui/znodes/documents/provider';
+import { assignLanguages } from '../../../../../src/ui/znodes/documents/registerDocuments';
+
+const { workspace, languages } = vi.hoisted(() => {
+  const event = () => vi.fn((_listener: (event: object) => void) => ({ dispose() {} }));
+  return {
+    workspace: {
+      onDidOpenTextDocument: event(),
+      onDidChangeTextDocument: event(),
+      onDidSaveTextDocument: event(),
+    },
+    languages: { setTextDocumentLanguage: vi.fn(() => Promise.resolve()) },
+  };
+});
+vi.mock('vscode', () => ({ workspace, languages }));
+
+test('guesses the language of a value that replaces a read error', () => {
+  const files = { isErrorPlaceholder: () => false, getContent: () => undefined };
+  assignLanguages(files as unknown as ZnodeFileSystem);
+  const uri = { scheme: SCHEME, authority: 'local', path: '/totals', query: '' };
+  const document = { uri, languageId: PLACEHOLDER_LANGUAGE, getText: () => '{"sum":1}' };
+  workspace.onDidChangeTextDocument.mock.lastCall?.[0]({ document });
+  // The placeholder gives the language back, which reopens the same document.
+  Object.assign(document, { languageId: 'plaintext' });
+  workspace.onDidOpenTextDocument.mock.lastCall?.[0](document);
+  expect(languages.setTextDocumentLanguage.mock.calls).toEqual([[document, 'json']]);
+});
