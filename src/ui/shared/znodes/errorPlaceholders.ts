@@ -17,6 +17,8 @@ export class ErrorPlaceholders extends DisposableOwner {
   /** The read error of each placeholder document, by URI. */
   private readonly errors = new Map<string, { readonly uri: vscode.Uri; readonly error: Error }>();
   private readonly languages = new Map<string, string>();
+  /** Every placeholder text by URI. Like VS Code's undo stack, it outlives the document. */
+  private readonly texts = new Map<string, Set<string>>();
 
   /**
    * @param scheme the URI scheme of the documents
@@ -57,6 +59,12 @@ export class ErrorPlaceholders extends DisposableOwner {
     return this.errors.get(uri.toString())?.error;
   }
 
+  /** Whether `content` has an earlier placeholder's text, which the editor's Undo can bring back. */
+  isIn(uri: vscode.Uri, content: Uint8Array): boolean {
+    const texts = [...(this.texts.get(uri.toString()) ?? [])];
+    return texts.some((text) => text !== '' && new TextDecoder().decode(content).includes(text));
+  }
+
   /** Implements `stat`, falling back to the placeholder's stat on error. */
   async stat(uri: vscode.Uri, read: () => Promise<vscode.FileStat>): Promise<vscode.FileStat> {
     try {
@@ -93,6 +101,7 @@ export class ErrorPlaceholders extends DisposableOwner {
     const isExplained = !isGone && (!findDocument(uri) || this.has(uri)) && isInTab(uri);
     if (!isExplained || !(error instanceof Error)) throw error;
     this.errors.set(key, { uri, error });
+    this.texts.set(key, (this.texts.get(key) ?? new Set<string>()).add(error.message));
     return new TextEncoder().encode(error.message);
   }
 
