@@ -210,6 +210,14 @@ describe('architecture', () => {
     expect([...parents].filter((parent) => countSubfolders(parent) > 12)).toEqual([]);
   });
 
+  it('resets the shared module cache in every unit test that mocks a module', () => {
+    const leaking = sourceFiles('test/unit').filter((file) => {
+      const text = readFileSync(join(project, file), 'utf8');
+      return /vi\.mock\(/.test(text) && !text.includes('vi.resetModules()');
+    });
+    expect(leaking).toEqual([]);
+  });
+
   it('mirrors the source folders in the unit tests', () => {
     const sourceFolders = new Set(files.map((file) => dirname(file).replace(/^src\//, '')));
     const testFolders = sourceFiles('test/unit').map((file) =>

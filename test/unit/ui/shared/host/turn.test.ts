@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { Emitter } from '../../../../../src/base/event';
 import { showOrOffer } from '../../../../../src/ui/shared/host/focus';
 import {
@@ -13,6 +13,10 @@ import { openProgressBox } from '../../../../../src/ui/shared/prompts/progressBo
 import { Canceled } from '../../../../../src/ui/shared/prompts/prompter';
 import { QuickInput } from '../../../../../src/ui/shared/prompts/quickInput';
 import { requestChannel } from '../../../../../src/zk/api/requestChannel';
+
+// Test files share a module cache, which must not keep the stand-ins.
+vi.hoisted(() => vi.resetModules());
+afterAll(() => void vi.resetModules());
 
 /** Whatever took the keyboard, in order. */
 let focused: string[];

@@ -1,6 +1,10 @@
-import { expect, it, vi } from 'vitest';
+import { afterAll, expect, it, vi } from 'vitest';
 import type * as vscode from 'vscode';
 import { labelPlan } from '../../../../../src/ui/shared/znodes/planUri';
+
+// Test files share a module cache, which must not keep the stand-ins.
+vi.hoisted(() => vi.resetModules());
+afterAll(() => void vi.resetModules());
 
 vi.mock('vscode', () => ({
   workspace: {

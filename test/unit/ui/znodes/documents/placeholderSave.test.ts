@@ -1,6 +1,10 @@
-import { expect, test, vi } from 'vitest';
+import { afterAll, expect, test, vi } from 'vitest';
 import type { Uri } from 'vscode';
 import { ZnodeFileSystem } from '../../../../../src/ui/znodes/documents/provider';
+
+// Test files share a module cache, which must not keep the stand-ins.
+vi.hoisted(() => vi.resetModules());
+afterAll(() => void vi.resetModules());
 
 const { event, uri } = vi.hoisted(() => ({
   event: () => ({ dispose() {} }),

@@ -1,7 +1,11 @@
-import { expect, test, vi } from 'vitest';
+import { afterAll, expect, test, vi } from 'vitest';
 import { PLACEHOLDER_LANGUAGE, SCHEME } from '../../../../../src/ui/shared/host/contributions';
 import type { ZnodeFileSystem } from '../../../../../src/ui/znodes/documents/provider';
 import { assignLanguages } from '../../../../../src/ui/znodes/documents/registerDocuments';
+
+// Test files share a module cache, which must not keep the stand-ins.
+vi.hoisted(() => vi.resetModules());
+afterAll(() => void vi.resetModules());
 
 const { workspace, languages } = vi.hoisted(() => {
   const event = () => vi.fn((_listener: (event: object) => void) => ({ dispose() {} }));

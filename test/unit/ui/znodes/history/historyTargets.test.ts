@@ -1,6 +1,10 @@
-import { expect, it, vi } from 'vitest';
+import { afterAll, expect, it, vi } from 'vitest';
 import { chooseRestoreTarget } from '../../../../../src/ui/znodes/history/historyTargets';
 import { ScriptedUser } from '../../../../fakes/scriptedUser';
+
+// Test files share a module cache, which must not keep the stand-ins.
+vi.hoisted(() => vi.resetModules());
+afterAll(() => void vi.resetModules());
 
 vi.mock('../../../../../src/ui/znodes/history/chooseFolder', () => ({}));
 
