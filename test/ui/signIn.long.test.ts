@@ -64,6 +64,16 @@ describe('signing in', { tags: 'ssh' }, () => {
     await expect.poll(() => workbench.editorText()).toBe('hidden');
     await expect.poll(() => workbench.userSettings()).toContain('"auth": "sasl"');
 
+    // The editor's Undo brings the error message back, which must not become the value.
+    await page.locator('.editor-group-container.active .view-lines').click();
+    await page.keyboard.press('Control+Z');
+    await expect.poll(() => workbench.editorText()).not.toBe('hidden');
+    await page.keyboard.press('Control+S');
+    await page.locator('.notification-toast', { hasText: 'earlier error message' }).waitFor();
+    expect((await kazoo.exists('/hidden'))?.version).toBe(0);
+    await page.getByRole('button', { name: 'Revert', exact: true }).click();
+    await expect.poll(() => workbench.editorText()).toBe('hidden');
+
     await sideBar.click('Local', 'guarded');
     await expect.poll(() => workbench.editorText()).toBe('guarded');
     await workbench.type('new', 'Control+A');
