@@ -213,7 +213,7 @@ describe('architecture', () => {
   it('resets the shared module cache in every unit test that mocks a module', () => {
     const leaking = sourceFiles('test/unit').filter((file) => {
       const text = readFileSync(join(project, file), 'utf8');
-      return /vi\.mock\(/.test(text) && !text.includes('vi.resetModules()');
+      return text.includes('vi.mock(') && !text.includes('vi.resetModules()');
     });
     expect(leaking).toEqual([]);
   });
