@@ -108,15 +108,15 @@ describe('file URIs', () => {
 
   it('are in a folder whatever the case of the drive letter', () => {
     for (const [root, file, expected] of [
-      ['file:///D:/work', 'file:///d:/work/Conf/a%20b.conf', 'Conf/a b.conf'],
-      ['file:///d:/work/', 'file:///D:/work/a', 'a'],
+      ['file:///D:/shop', 'file:///d:/shop/Conf/a%20b.conf', 'Conf/a b.conf'],
+      ['file:///d:/shop/', 'file:///D:/shop/a', 'a'],
       ['file:///D:/', 'file:///d:/a', 'a'],
       ['file:///', 'file:///a', 'a'],
-      ['file:///d:/work', 'file:///e:/work/a', undefined],
-      ['file:///work', 'file:///workshop/a', undefined],
-      ['file:///work', 'file:///Work/a', undefined],
+      ['file:///d:/shop', 'file:///e:/shop/a', undefined],
+      ['file:///shop', 'file:///shopshop/a', undefined],
+      ['file:///shop', 'file:///Shop/a', undefined],
       ['file://one/share', 'file://two/share/a', undefined],
-      ['file:///work', 'vscode-local:/work/a', undefined],
+      ['file:///shop', 'vscode-local:/shop/a', undefined],
     ] as const)
       assert.equal(new RingFolder(Uri.parse(root)).nameOf(Uri.parse(file)), expected, file);
   });

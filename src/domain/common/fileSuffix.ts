@@ -1,4 +1,4 @@
-/** What the name of a capacity plan ends with. */
+/** The file suffix of a capacity plan. */
 export const PLAN_SUFFIX = '.zkplan.json';
 
 /** Completes a suffix of several parts: `a`, `a.json` and `a.zkplan` all become `a.zkplan.json`. */

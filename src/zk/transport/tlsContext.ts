@@ -17,7 +17,7 @@ import {
 import { reasonOf } from './tlsErrors';
 import { listDefaultAuthorities } from './trust';
 
-/** What a connection's TLS files contain. */
+/** The contents of a connection's TLS files. */
 export interface TlsContext {
   readonly secureContext: SecureContext;
   /** The entries of the trust store, if there is one. */

@@ -27,7 +27,7 @@ export interface Episode {
   readonly epochBefore?: number | undefined;
 }
 
-/** What one check of the servers hands to the next. */
+/** The state that one check of the servers hands to the next. */
 export interface Memory {
   readonly episodes: readonly Episode[];
   /** Episodes are kept for `EVENT_MS`, and beyond that if they ended after this time. */

@@ -8,7 +8,7 @@ import { findLocalPath } from './fileUri';
 import { askFileToSave, askForDecision } from './focus';
 
 interface SaveOptions extends Omit<vscode.SaveDialogOptions, 'defaultUri'> {
-  /** What the name must end with for its editor to open. A native dialog keeps only the last part. */
+  /** The suffix that selects the file's editor. A native dialog keeps only the last part. */
   readonly suffix?: string;
 }
 
