@@ -174,6 +174,7 @@ function isCurrent(sighting: LogSighting, isUp: boolean, live: LiveReport | unde
   const { log, message } = sighting;
   const last = message.threshold && isUp ? sighting.burst : { ...sighting, at: sighting.lastAt };
   if (!last || last.line < lastStart(log) || message.kind === 'noise') return false;
+  if (message.endsOnReachingLeader && last.line < (log.markers.reachedLeader ?? 0)) return false;
   const hasRecovered =
     last.line < (log.markers.ready ?? 0) && !(message.isIsolated && !log.markers.server);
   if (hasRecovered && endsOnRecovery(message)) return false;

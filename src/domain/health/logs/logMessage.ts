@@ -30,6 +30,8 @@ export interface LogMessage {
    * In a server's log, the claims cover such a message: it can explain an outage, but raises none.
    */
   readonly endsOnRecovery?: boolean;
+  /** It is over as soon as the server reaches a leader, even if the sync then fails. */
+  readonly endsOnReachingLeader?: boolean;
   /** It may have damaged the data, so it counts, however old, until the server restarts or syncs. */
   readonly isDamage?: boolean;
   /**

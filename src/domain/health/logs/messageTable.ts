@@ -51,6 +51,9 @@ const MARKERS = {
     Have quorum of supporters | Learner received UPTODATE | Using checkIntervalMs
     Established session 0x | Session establishment complete | Zookeeper connection established
     State change: RECONNECTED`,
+  /** A follower begins to sync. ZooKeeper 3.4 doesn't log that the sync has succeeded. */
+  reachedLeader: `Getting a diff from the leader | Getting a snapshot from leader
+    Truncating log to get in sync`,
   /** A server is working, but may have been all along. */
   working: 'Committing global session | Expiring session 0x',
   stopped: `New election. My id | Notification time | Peer state changed: looking

@@ -146,6 +146,7 @@ export const QUORUM_MESSAGES: readonly LogMessage[] = [
   {
     rule: 'quorum-port',
     kind: 'symptom',
+    endsOnReachingLeader: true,
     phrases: `remaining init limit= | connectToLeader exceeded | Failed connect to
       Unexpected exception, tries= | No learner master found`,
     // This message outranks the next, but a blocked election port can cause it too.
@@ -158,6 +159,7 @@ export const QUORUM_MESSAGES: readonly LogMessage[] = [
   {
     rule: 'election-port',
     kind: 'symptom',
+    endsOnReachingLeader: true,
     phrases: `Cannot open channel to | Cannot open secure channel to
       not reachable anymore, shutting down the SendWorker`,
     title: l10n.t('A server can’t reach another’s election port'),

@@ -135,3 +135,26 @@ it('shows how the journal of a forking unit ends', () => {
   expect(verdictOf(report)).toBe('unknown');
   expect(report.notChecked[0]?.reason).toMatch(/It ends with: .*status=2\/INVALIDARGUMENT/);
 });
+
+describe('a ZooKeeper 3.4 follower, which doesn’t log that it serves', () => {
+  const REFUSED = '5 WARN Unexpected exception, tries=0, connecting to /10.0.0.3:2888';
+  const NO_PEER = '5 WARN Cannot open channel to 3 at election address /10.0.0.3:3888';
+  const SNAPSHOT = '4 INFO Getting a snapshot from leader 0x100000000';
+  const rulesOf = (...entries: string[]): string[] =>
+    reportLogs([scan(serverLog(start(6), ...entries))]).findings.map(({ rule }) => rule);
+
+  it.each([
+    '4 INFO Getting a diff from the leader 0x0',
+    SNAPSHOT,
+    '4 WARN Truncating log to get in sync with the leader 0x100000002',
+  ])('has reached the leader once it logs “%s”', (sync) => {
+    expect(rulesOf(NO_PEER, REFUSED, sync)).toEqual(['no-error']);
+    expect(explain({ 2: [start(6), REFUSED, sync] }).findings).toEqual([]);
+    expect(rulesOf(sync, REFUSED)).toEqual(['quorum-port']);
+  });
+
+  it('has not recovered from a failed sync by starting another', () => {
+    const timeout = '5 WARN Read timed out\n\tat Learner.syncWithLeader(Learner.java:1)';
+    expect(rulesOf(timeout, SNAPSHOT)).toEqual(['sync-failing']);
+  });
+});
