@@ -19,8 +19,8 @@ export async function findTargets(
   const pool = poolFiles(facts, { planFile: '', name: poolName(name) }).map(({ path }) => path);
   const signs = [
     ['metrics', ['zoo.cfg'], /^metricsProvider\.className=.*PrometheusMetricsProvider/m],
-    ['prometheus', ['prometheus-rules.yml'], /ZooKeeper Workbench/],
-    ['pool', pool, /ZooKeeper Workbench/],
+    ['prometheus', ['prometheus-rules.yml'], /Workbench for Apache ZooKeeper/],
+    ['pool', pool, /Workbench for Apache ZooKeeper/],
   ] as const;
   for (const [target, paths, sign] of signs) {
     if ([...(await read(paths)).values()].some((text) => sign.test(text))) targets.push(target);

@@ -64,6 +64,6 @@ export async function findOtherPlan(
   read: (paths: readonly string[]) => Promise<ExistingFiles>,
 ): Promise<string | undefined> {
   return [...(await read(HEADED_FILES)).values()]
-    .map((text) => /^# \[plan\] Written from (.{1,255}?)(?:, "|, by ZooKeeper)/m.exec(text)?.[1])
+    .map((text) => /^# \[plan\] Written from (.{1,255}?)(?:, "|, by Workbench)/m.exec(text)?.[1])
     .find((name) => name !== undefined && name !== oneLine(planFile));
 }

@@ -2,7 +2,7 @@
 // stated load alone, and decides whether a plan passes. A *recommendation* adds the usual margins.
 
 import * as l10n from '../../../base/l10n';
-import { bytes, GIB, MIB, short } from '../../common/numbers';
+import { bytes, formatLongTime, GIB, MIB, short } from '../../common/numbers';
 import { findSmallest } from '../../common/roots';
 import { allocatableMemory } from '../ensemble/allocatable';
 import type { estimateDisk } from '../ensemble/disk';
@@ -79,13 +79,14 @@ export function chooseMachine(
   const { heap, memory } = sizeMemory(input, load, estimates.heap);
   const cores = sizeCores(input, load, shape, heap.size);
   const disk = sizeDisk(input, estimates.disk);
+  const sends = l10n.t('The leader sends up to {0}/s', bytes(shape.burst.usage.network, 2));
   const network: Size = {
     size: shape.available.network,
     isStated: input.networkBytesPerSecond > 0,
     needed: shape.usage.network,
     isRaised: shape.needed.network > NETWORKS[0],
     recommended: shape.available.network,
-    reason: l10n.t('The leader sends up to {0}/s', bytes(shape.burst.usage.network, 2)),
+    reason: hasBurst(load) ? l10n.t('{0}, when all clients restart', sends) : sends,
   };
   return { cores, memory, heap, disk, network };
 }
@@ -209,7 +210,7 @@ function explainHeap(size: number, load: ZooKeeperLoad, model: Estimates['heap']
 function sizeCores(
   input: EnsembleInput,
   load: ZooKeeperLoad,
-  { usage, burst, needed }: EnsembleShape,
+  { usage, burst, burstSeconds, needed }: EnsembleShape,
   heapBytes: number,
 ): Machine['cores'] {
   const forPeak = usage.cpu / targetUtilization(input);
@@ -224,7 +225,7 @@ function sizeCores(
     const shown = short(Math.max(0.1, busy), busy < 1 ? 1 : 2);
     const use =
       forRestart > forPeak
-        ? l10n.t('{0} busy when all clients restart', shown)
+        ? l10n.t('{0} busy when all clients restart in {1}', shown, formatLongTime(burstSeconds, 2))
         : l10n.t('{0} busy at the peak', shown);
     return input.cores > 0
       ? use

@@ -2,8 +2,9 @@
 
 import * as l10n from '../../../base/l10n';
 import { commaList, sentences } from '../../common/joinText';
-import { percent, short, significant } from '../../common/numbers';
+import { formatLongTime, percent, short, significant } from '../../common/numbers';
 import { formatDate } from '../../common/time';
+import { targetRestartSeconds } from '../inputs/targets';
 import { describeRescaling, findRescaledTest, isUnproven } from '../plan/calibration';
 import { MAX_HEADROOM } from '../plan/growth';
 import { type Headroom, type ResourceHeadroom, type SettingHeadroom } from '../plan/headroom';
@@ -38,6 +39,7 @@ const describeBottleneck = ({ label, isForRestart }: ResourceHeadroom): string =
 
 /** Lists the resources in the order in which they run out. Undefined if the plan misses a goal. */
 export function describeRunsOut({
+  input,
   computed,
   plan: { headroom, horizon },
 }: PlanFacts): ReportRunsOut | undefined {
@@ -62,6 +64,16 @@ export function describeRunsOut({
   );
   const rest = { name: '', label, factor: MAX_HEADROOM, basis: 'estimated' } as const;
   const shown = resources.length - near.length > 1 ? [...near, rest] : resources;
+  // The tiles show a restart at full speed, which would seem to leave less room than these rows do.
+  const note = sentences(
+    near.some(({ isForRestart }) => isForRestart)
+      ? l10n.t(
+          'These limits allow {0} for all clients to restart.',
+          formatLongTime(targetRestartSeconds(input.ensemble)),
+        )
+      : undefined,
+    settings.length > 0 ? describeSettings(settings) : undefined,
+  );
   return {
     rows: shown.map((resource, at) => ({
       label: at === 0 ? describeBottleneck(resource) : resource.label,
@@ -76,7 +88,7 @@ export function describeRunsOut({
     ...(horizon && {
       horizon: { factor: horizon.factor, text: l10n.t('in {0}', describeYears(horizon)) },
     }),
-    note: settings.length > 0 ? labelEnsemble(computed, describeSettings(settings)) : '',
+    note: note && labelEnsemble(computed, note),
   };
 }
 

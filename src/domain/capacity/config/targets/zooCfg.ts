@@ -169,7 +169,7 @@ export function myids(servers: readonly PlannedServer[]): ConfigFile[] {
 /** Returns the header line that names the plan a file was generated from. */
 export const planLine = ({ input }: PlanFacts, planFile: string): string =>
   oneLine(
-    `Written from ${planFile}${input.title === '' ? '' : `, "${input.title}"`}, by ZooKeeper Workbench.`,
+    `Written from ${planFile}${input.title === '' ? '' : `, "${input.title}"`}, by Workbench for Apache ZooKeeper.`,
   );
 
 /** 3.4 rejects the server lines, and 3.5 lacks the metrics and the pause monitor. */

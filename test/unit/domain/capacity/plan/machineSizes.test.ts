@@ -40,6 +40,7 @@ function choose(change: Case) {
   const shape = {
     shape: { voters: given.voters, observers: given.observers },
     usage: { cpu: given.peakCores },
+    burstSeconds: 60,
     burst: { usage: { cpu: given.restartCores, network: 0 } },
     needed: { cpu: given.neededCores, network: 0 },
     available: { network: 125e6 },
@@ -98,7 +99,7 @@ describe('chooseMachine', () => {
     [{ peakCores: 1.5 }, 4, '1.5 busy at the peak, plus room for spikes and 1 for the JVM'],
     [{ peakCores: 1.5, heap: 9 }, 8, '1.5 busy at the peak, plus room for spikes and 2 for the JVM'],
     [{ peakCores: 1.5, restartCores: 2.25 }, 4, '1.5 busy at the peak, plus room for spikes and 1 for the JVM'],
-    [{ peakCores: 1.5, restartCores: 2.4 }, 8, '2.4 busy when all clients restart, plus room for spikes and 1 for the JVM'],
+    [{ peakCores: 1.5, restartCores: 2.4 }, 8, '2.4 busy when all clients restart in 60 s, plus room for spikes and 1 for the JVM'],
     [{ peakCores: 1.5, neededCores: 10 }, 16, '1.5 busy at the peak, plus room for spikes and 1 for the JVM'],
     [{ peakCores: 70 }, 256, '70 busy at the peak, plus room for spikes and 1 for the JVM'],
   ])('for %o, orders %d cores', (given, size, reason) => {

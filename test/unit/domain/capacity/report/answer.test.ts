@@ -38,6 +38,13 @@ describe('the answer of a plan', () => {
     expect(runsOut?.rows.at(-1)?.label).toBe('Other resources');
   });
 
+  it('says that the limits allow a slower restart than the CPU tile shows', () => {
+    const uses = { solr: { nodes: 60, collections: 1500, shards: 4, replicas: 3 } };
+    expect(report({ uses }).runsOut?.note).toContain('allow 10 min for all clients to restart');
+    const ensemble = { restartGoalSeconds: 180 };
+    expect(report({ uses, ensemble }).runsOut?.note).toContain('allow 3 min');
+  });
+
   it('mentions a distant setting only in the footnote', () => {
     const { answer, runsOut } = report({ ownLoad: { sessions: 1000, znodes: 10_000 } });
     expect(answer.detail).not.toContain('raise');

@@ -123,7 +123,7 @@ describe('writing config files', () => {
   it('keeps the folder of a renamed plan, and gives a copied plan its own', async () => {
     const folder = new MemoryFolder();
     const plan = factsOf({ ...facts.input, configFolder: 'conf' });
-    const theirs = '# [plan] Written from solr.zkplan.json, by ZooKeeper Workbench.\n';
+    const theirs = '# [plan] Written from solr.zkplan.json, by Workbench for Apache ZooKeeper.\n';
     folder.files.set('plans/conf/zoo.cfg', theirs);
     const { list } = await run(folder, plan, 'accept', 'cancel');
     expect(list).toContain('This folder has the files of solr.zkplan.json');
