@@ -97,6 +97,8 @@ describe('the installed extension with no folder and no connection', { tags: 'we
     async function acceptDefaultPlan(): Promise<void> {
       for (const number of [1, 2, 3, 4]) {
         await workbench.quickInput.title(`Plan Capacity (${number}/4)`);
+        if (number === 4)
+          await workbench.quickInput.widget.getByText(join(home, 'solr.zkplan.json')).waitFor();
         await workbench.quickInput.accept();
       }
       await heading('is enough');
@@ -312,6 +314,43 @@ describe('the installed extension with no folder and no connection', { tags: 'we
       await page.getByRole('button', { name: 'Compare with Plan…' }).click();
       await workbench.quickInput.pick('No plan');
       await page.getByText('cannot be used').first().waitFor({ state: 'detached' });
+      await workbench.closeEditors();
+      await stopSandbox();
+    });
+
+    it('asks where to save the sandbox as a plan, and compares Health with it', async () => {
+      const file = join(home, 'running.zkplan.json');
+      onTestFinished(() => rm(file, { force: true }));
+      const page = workbench.webview();
+      await click('Take the tour');
+      await follow('Find what is wrong', 'Show the Sandbox’s Health');
+      await finding('limit-approaching').waitFor();
+      await page.locator('summary', { hasText: 'Limits and plan' }).click();
+      await page.getByRole('button', { name: 'Save as Plan' }).click();
+      await workbench.quickInput.saveFile('sandbox.zkplan.json', file);
+      await page.getByText('compared with running.zkplan.json').waitFor({ timeout: 40_000 });
+      await workbench.page.locator('.notification-toast', { hasText: 'is ready' }).waitFor();
+      await workbench.notifications.clear();
+      await workbench.closeEditors();
+      await stopSandbox();
+    });
+
+    it('names the sandbox’s login, which opens its protected znode as JSON', async () => {
+      const { page, quickInput, sideBar } = workbench;
+      await click('Start Sandbox');
+      await workbench.row('inventory-1').waitFor();
+      await sideBar.expand('Sandbox', 'jobs', 'payroll');
+      await workbench.row('totals').click();
+      // The link moves when the ones before it have loaded.
+      await page.getByRole('button', { name: 'ACL: restricted' }).waitFor();
+      await page.getByRole('button', { name: 'Sign In…' }).click();
+      for (const [at, part] of [/username is (\w+)/, /password is (\w+)/].entries()) {
+        await quickInput.title(`Sign In to Sandbox (${at + 1}/2)`);
+        await quickInput.fill(part.exec(await quickInput.widget.innerText())?.[1] ?? '');
+        await quickInput.accept();
+      }
+      await expect.poll(() => workbench.editorText()).toContain('"employees"');
+      await page.locator('[id="status.editor.mode"]', { hasText: 'JSON' }).waitFor();
       await workbench.closeEditors();
       await stopSandbox();
     });

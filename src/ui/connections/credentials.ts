@@ -116,7 +116,7 @@ export async function enterSecret(
   const askUser: Step = async () => {
     user = await ui.input({
       ...question(loginAt),
-      prompt,
+      prompt: profile.loginPrompt ?? prompt,
       value: user,
       validate: (text) => validateUsername(text),
     });
@@ -125,7 +125,7 @@ export async function enterSecret(
   const askPassword: Step = async () => {
     password = await ui.input({
       ...question(loginAt + 1),
-      prompt: l10n.t('Password for {0}', user),
+      prompt: profile.loginPrompt ?? l10n.t('Password for {0}', user),
       password: true,
       validate: (text) => validatePassword(text),
     });

@@ -4,6 +4,7 @@ import { idFromName } from '../../domain/znodes/connection/connection';
 import type { ZPath } from '../../domain/znodes/path';
 import type { SandboxContent } from '../../sandbox/contents';
 import { INVENTORY } from '../../sandbox/sample/data/curator';
+import { ALICE } from '../../sandbox/sample/data/payroll';
 import { startSandbox, type Sandbox } from '../../sandbox/start';
 import { Commands, SANDBOX_ID } from '../shared/host/contributions';
 import type { SandboxHost } from '../shared/host/sandboxHost';
@@ -114,6 +115,10 @@ export class WindowSandbox {
       production: false,
       keepUndo: true,
       origin: 'sandbox',
+      loginPrompt: l10n.t(
+        'The sample’s username is {0}, and its password is {1}.',
+        ...ALICE.split(':'),
+      ),
       // Show something live at once: this service's instances come and go.
       ...(content !== 'empty' && { initialPath: INVENTORY as ZPath }),
     });

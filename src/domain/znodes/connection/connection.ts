@@ -94,6 +94,8 @@ export interface ConnectionProfile {
   readonly pastOf?: string;
   /** For a sandbox, the path that the tree expands on connecting. */
   readonly initialPath?: ZPath;
+  /** For a sandbox, the sign-in prompt, which names the sample data's login. */
+  readonly loginPrompt?: string;
 }
 
 /** Whether the authentication method needs a user name and password. */

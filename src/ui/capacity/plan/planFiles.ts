@@ -69,6 +69,7 @@ export class WorkspaceFolder implements PlanFolder {
 /** Used when no folder is open. A plan stays untitled, and saving puts it in the home folder. */
 export class UntitledFolder implements PlanFolder {
   readonly name = homedir();
+  readonly isOutsideWorkspace = true;
 
   async check(path: string): Promise<PlanPathCheck> {
     const file = this.uriOf(path).with({ scheme: 'file' });

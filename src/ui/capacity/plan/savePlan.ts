@@ -2,29 +2,31 @@ import * as vscode from 'vscode';
 import * as l10n from '../../../base/l10n';
 import { nameFrom } from '../../../domain/capacity/config/common/names';
 import type { EnsembleInput } from '../../../domain/capacity/inputs/inputFields';
+import { PLAN_SUFFIX } from '../../../domain/common/fileSuffix';
 import { isProblems } from '../../../domain/common/problem';
 import { surveyEnsemble } from '../../../services/health/check/surveyEnsemble';
 import { parseConnectString } from '../../../zk/api/connectString';
 import { RateLimiter } from '../../../zk/api/rateLimiter';
+import { chooseFileToSave, saveFile } from '../../shared/host/saveFile';
 import { continueWithoutBox } from '../../shared/host/turn';
 import { readConnectionHistory } from '../../shared/host/usageHistory';
 import { Canceled } from '../../shared/prompts/prompter';
 import type { Services } from '../../shared/services';
 import { requireSession } from '../../shared/znodes/znodeSelection';
 import { readPlanText, showPlan } from './live/planDocument';
-import { planFolders, UntitledFolder } from './planFiles';
+import { planFolders } from './planFiles';
 import { findFreePlanPath } from './wizard/fileName';
 
 /** *Save as Plan*: writes a plan for a running ensemble to a new file, and offers to open it. */
 export async function savePlan(services: Services, connectionId: string): Promise<void> {
   const { ui, connections, plans } = services;
-  const folder = planFolders()[0] ?? new UntitledFolder();
   const sampler = (await services.samplers.get()).of(connectionId);
   const { client, options } = requireSession(services, connectionId);
   if (!sampler) return;
   const profile = connections.find(connectionId);
   const name = profile?.name ?? connectionId;
   const address = parseConnectString(options.connectString);
+  const write = await chooseDestination(nameFrom(connectionId));
   const earlier = await readEnsembleInput(plans.get(connectionId));
   continueWithoutBox();
   const text = await ui.progress({ message: l10n.t('Measuring {0}', name) }, (signal) =>
@@ -46,11 +48,27 @@ export async function savePlan(services: Services, connectionId: string): Promis
       throw signal.aborted ? new Canceled() : error;
     }),
   );
-  const path = await findFreePlanPath(folder, nameFrom(connectionId));
-  const { uri, isUntitled } = await folder.write(path, text);
-  // An untitled plan may be discarded, so it must not replace the connection's plan.
-  if (!isUntitled) await plans.set(connectionId, uri.toString());
+  const uri = await write(text);
+  await plans.set(connectionId, uri.toString());
   await showPlan(uri);
+}
+
+/**
+ * Returns a function that writes the plan: to a new file in the workspace or, if no folder is open,
+ * to one that the user chooses now.
+ * @throws `Canceled` if the user closes the dialog
+ */
+async function chooseDestination(stem: string): Promise<(text: string) => Promise<vscode.Uri>> {
+  const [folder] = planFolders();
+  if (folder)
+    return async (text) => (await folder.write(await findFreePlanPath(folder, stem), text)).uri;
+  const title = l10n.t('Save as Plan');
+  const uri = await chooseFileToSave(stem + PLAN_SUFFIX, { title, suffix: PLAN_SUFFIX });
+  if (!uri) throw new Canceled();
+  return async (text) => {
+    await saveFile(uri, new TextEncoder().encode(text));
+    return uri;
+  };
 }
 
 /** Returns undefined if there is no such plan anymore, or it is invalid. */

@@ -39,6 +39,8 @@ export interface PlanPathCheck {
 /** A folder that plans can be saved in. */
 export interface PlanFolder {
   readonly name: string;
+  /** Set if the user hasn't opened this folder, and so wouldn't expect the plan there. */
+  readonly isOutsideWorkspace?: boolean;
   /** Checks whether a file exists at the relative path and whether it can be written. */
   check(path: string): Promise<PlanPathCheck>;
 }

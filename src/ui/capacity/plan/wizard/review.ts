@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import * as l10n from '../../../../base/l10n';
 import type { Goal } from '../../../../domain/capacity/goal';
 import type { PlanInput } from '../../../../domain/capacity/inputs/inputFields';
@@ -64,7 +65,8 @@ export async function askReview(wizard: PlanWizard, question: PromptHeader): Pro
       { label: l10n.t('Add another workload…'), icon: 'add', value: 'use' },
       {
         label: l10n.t('File'),
-        description: folders.length > 1 ? `${folder.name}/${path}` : path,
+        description:
+          folders.length > 1 || folder.isOutsideWorkspace ? join(folder.name, path) : path,
         icon: 'file',
         value: 'file',
       },
