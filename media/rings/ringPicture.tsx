@@ -31,6 +31,8 @@ const MARGIN = 26;
 const LINE = 18;
 /** Names beside the ring may take this fraction of the width on each side. */
 const MAX_NAME_MARGIN = 0.17;
+/** Points reach beyond the ring, to this fraction of its radius. Their names begin there. */
+const POINT_EDGE = MIDDLE + POINT_SIZE;
 /** An arc's name goes to the first of these fractions of its length where it fits. */
 const NAME_PLACES = [0.5, 0.35, 0.65, 0.2, 0.8, 0.1, 0.9];
 /** Beside a shorter fraction of the ring, a name would seem to belong to the next arc. */
@@ -41,8 +43,8 @@ const NUDGE = 0.012;
 /** Sizes the ring for `width` pixels. Names of points are upright, so they need room at the sides. */
 export function measureFrame(width: number, { all }: Distribution, hasPoints: boolean): Frame {
   const longest = hasPoints ? (max(all, ({ name }) => measureWidth(name)) ?? 0) : 0;
-  const side = Math.max(MARGIN, Math.min(longest + 10, MAX_NAME_MARGIN * width));
-  const radius = Math.max(1, width / 2 - side);
+  const side = Math.max(MARGIN, Math.min(Math.ceil(longest) + 10, MAX_NAME_MARGIN * width));
+  const radius = Math.max(1, (width / 2 - side) / (hasPoints ? POINT_EDGE : 1));
   return { radius, right: width / 2, bottom: radius + MARGIN };
 }
 
@@ -90,13 +92,7 @@ export function RingPicture({ arcs, points, spikes, frame }: RingPictureProps) {
   const names = useMemo(
     () =>
       points
-        ? drawNames(
-            namePoints(points, way?.point),
-            parts,
-            frame,
-            (MIDDLE + POINT_SIZE) * radius,
-            peak,
-          )
+        ? drawNames(namePoints(points, way?.point), parts, frame, POINT_EDGE * radius, peak)
         : isDistinct && drawNames(nameArcs(arcs), parts, frame, radius, peak),
     [arcs, right, way?.point],
   );

@@ -137,7 +137,11 @@ export const ringKeys = (scene: () => Scene) =>
       await workbench.page.keyboard.type('test_key_0');
       await headline('test_key_0 lands on server2');
       expect(await page().locator('.magnifier').count()).toBe(0);
-      expect(await page().locator('.server-name').count()).toBe(9);
+      expect(
+        await page()
+          .locator('.server-name', { hasText: /^server\d$/ })
+          .count(),
+      ).toBe(9);
       expect(await evaluate(ARROW_TARGETS)).toEqual(['server2']);
       await page().getByRole('button', { name: 'Remove server2' }).click();
       await expect.poll(() => evaluate(ARROW_TARGETS)).toEqual(['server3']);
