@@ -77,3 +77,12 @@ test('a move with a hidden ACL advises signing in, and no export', async () => {
   await scene.build(path(`${scene.source}/hidden`), { '': ['', 'world:anyone:r', `${BOB}:a`] });
   expect(String((await move()).error)).toMatch(/part of its ACL is hidden\. Sign in(?!.*export)/);
 });
+
+test('a move with an unreadable child says that nothing moved, and where to sign in', async () => {
+  const hidden = path(`${scene.source}/hidden`);
+  await scene.build(hidden, { '': ['', 'world:anyone:ca'], '/child': '' });
+  expect((await move()).error).toMatchObject({
+    message: `No permission to list the children of ${hidden}, so nothing was moved.`,
+    cause: { code: 'NoAuth', path: hidden, connectionId: 'prod' },
+  });
+});

@@ -280,3 +280,21 @@ it.concurrent.for(stories.map((steps, index) => ({ steps, index: index + 1 })))(
     }
   },
 );
+
+it('draws a lock where the server denies even the stat, as newer releases do', async ({
+  expect,
+  onTestFinished,
+}) => {
+  const { chroot, window, close } = await openScene('/live-tree-denied');
+  onTestFinished(close);
+  await kazoo.create(`${chroot}/a`, 'v0');
+  await kazoo.setAcl(`${chroot}/a`, [{ scheme: 'world', id: 'anyone', perms: 'a' }]);
+  const icon = await kazoo.exists(`${chroot}/a`).then(
+    () => 'symbol-file',
+    () => 'lock',
+  );
+  await window.toggle(([connection]) => connection);
+  await expect
+    .poll(() => window.rows.slice(1, 3).map(({ item }) => item.iconPath?.valueOf()))
+    .toEqual([icon, 'symbol-folder']);
+});

@@ -134,6 +134,7 @@ export class ConnectionsProvider implements vscode.TreeDataProvider<TreeNode>, D
         const generation = branch?.generation ?? 0;
         const item = renderZnode(node, {
           stat: session?.model.peekStat(node.path),
+          isDenied: session?.model.peekError(node.path, 'stat')?.code === 'NoAuth',
           isPresumedLeaf:
             this.branches.get(idOf(node.parent))?.isPresumedLeaf(baseName(node.path)) === true,
           isWritable: session?.hasConnected === true && session.writer.refusal === undefined,

@@ -15,6 +15,8 @@ const LABEL_LENGTH = 200;
 export interface ZnodeRow extends RowFacts, BranchState {
   /** Whether it is drawn without an arrow while it has no stat. */
   readonly isPresumedLeaf: boolean;
+  /** Whether the server denies its stat, so that nobody can tell whether it has children. */
+  readonly isDenied: boolean;
   /** Whether the connection currently allows writes. */
   readonly isWritable: boolean;
   readonly isBookmarked: boolean;
@@ -70,7 +72,7 @@ export function expandsOnClick(stat: ZnodeStat | undefined): boolean {
 
 function getIcon(
   name: string,
-  { stat, detail, mark }: ZnodeRow,
+  { stat, detail, mark, isDenied }: ZnodeRow,
   isLeaf: boolean,
 ): vscode.ThemeIcon {
   const icon = (id: string, color: string): vscode.ThemeIcon =>
@@ -79,6 +81,7 @@ function getIcon(
   const finding = status === 'problem' ? mark?.findings[0] : mark?.own;
   if (finding?.severity === 'error') return icon('error', 'list.errorForeground');
   if (finding || status === 'problem') return icon('warning', 'list.warningForeground');
+  if (isDenied) return new vscode.ThemeIcon('lock');
   if (status === 'unknown') return new vscode.ThemeIcon('question');
   if (status === 'holder') return icon('key', 'charts.yellow');
   if (stat && isEphemeral(stat)) return new vscode.ThemeIcon('pulse');
