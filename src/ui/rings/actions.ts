@@ -4,8 +4,10 @@ import { UserError } from '../../base/userError';
 import { poolConfig, poolProgramOf } from '../../domain/capacity/config/targets/pool';
 import { isProblems } from '../../domain/common/problem';
 import { encodeUtf8 } from '../../domain/common/textCoding';
+import type { RingChoices } from '../../domain/rings/choices';
 import { checkImage } from '../../domain/rings/image';
 import { RING_FILE_EXTENSION, withFiles, writeRingFile } from '../../domain/rings/ringFile';
+import { displayName } from '../../domain/znodes/displayName';
 import { reportError } from '../shared/host/commands';
 import { Commands } from '../shared/host/contributions';
 import { showOrOffer } from '../shared/host/focus';
@@ -14,7 +16,7 @@ import { continueWithoutBox } from '../shared/host/turn';
 import type { PickItem, Prompter } from '../shared/prompts/prompter';
 import type { Services } from '../shared/services';
 import { plainText } from '../shared/text/plainText';
-import type { RingAction } from './choices';
+import { type RingAction, withSetting } from './choices';
 import type { RingController } from './controller';
 import {
   createPause,
@@ -23,8 +25,8 @@ import {
   exportPlacement,
   toExportedPool,
 } from './exports';
-import type { RingFolder } from './folder';
-import { toKeyAccess } from './keySource';
+import { RingFolder } from './folder';
+import { type PickedKeys, toKeyAccess } from './keySource';
 import type { RingQuestions } from './questions';
 
 export interface ActionContext extends Pick<Services, 'ui' | 'log'> {
@@ -77,7 +79,17 @@ export class RingActions {
 
   private async chooseKeys(from: 'editor' | 'file' | 'znode', ring: RingController): Promise<void> {
     const source = await this.context.questions.chooseKeys(from);
-    if (source) ring.useKeys(source);
+    if (!source) return;
+    ring.useKeys(source);
+    if (ring.isFile && 'text' in source) this.reportUnsaved(source);
+  }
+
+  private reportUnsaved({ label }: PickedKeys): void {
+    const message = l10n.t(
+      'The keys from {0} aren’t saved with the ring. To keep them, load them from a file in the ring file’s folder.',
+      displayName(label),
+    );
+    this.context.ui.notify({ severity: 'warning', message });
   }
 
   private async editServers(ring: RingController): Promise<void> {
@@ -95,9 +107,19 @@ export class RingActions {
       suffix: RING_FILE_EXTENSION,
     });
     if (!uri) return;
-    const text = writeRingFile(withFiles(ring.choices, (file) => folder.nameFrom(uri, file)));
+    const { choices, pickedKeys } = ring;
+    const path = pickedKeys?.localPath;
+    const file = path && RingFolder.forDocument(uri).nameOf(vscode.Uri.file(path));
+    const relocate = (from: RingChoices) => withFiles(from, (old) => folder.nameFrom(uri, old));
+    // The keys that the picked file replaces may be out of the saved ring's reach.
+    const text = writeRingFile(
+      file
+        ? { ...relocate(withSetting(choices, 'keys', undefined)), keys: { file } }
+        : relocate(choices),
+    );
     if (text === undefined) return;
     await saveFile(uri, encodeUtf8(text));
+    if (pickedKeys && !file) this.reportUnsaved(pickedKeys);
     await showOrOffer(vscode.workspace.asRelativePath(uri), () =>
       vscode.commands.executeCommand('vscode.open', uri),
     );

@@ -123,6 +123,11 @@ export class RingController implements Disposable {
     return { result: this.result, keys: this.keys.loaded };
   }
 
+  /** The keys that stand in for those in the settings, if any. */
+  get pickedKeys(): PickedKeys | undefined {
+    return this.keys.picked;
+  }
+
   receive(message: FromRingPage): void {
     switch (message.type) {
       case 'ready':
@@ -178,7 +183,7 @@ export class RingController implements Disposable {
   useKeys(source: RingKeySource | PickedKeys | undefined): void {
     if (source && 'text' in source) return this.keys.follow(source);
     this.choose(withSetting(this.current, 'keys', source));
-    if (this.keys.isPicked) this.keys.follow(source);
+    if (this.keys.picked) this.keys.follow(source);
   }
 
   /** Applies the user's settings, and persists all but the what-if. */

@@ -20,12 +20,14 @@ const MAX_HOST_KEYS = 10_000;
 const LINES_PER_TURN = 20_000;
 
 /**
- * The text of an editor or an outside file that the user picked. It stays in memory and has no path,
+ * The text of an editor or an outside file that the user picked. It stays out of the settings,
  * so a ring file can neither store a log's lines nor name a file outside its folder.
  */
 export interface PickedKeys {
   readonly label: string;
   readonly text: string;
+  /** The outside file's path, since the ring may yet be saved where it can read that file. */
+  readonly localPath?: string;
 }
 
 /** Keys that were read from their source. */
@@ -66,8 +68,8 @@ export class KeyLoader implements Disposable {
     private readonly changed: () => void,
   ) {}
 
-  get isPicked(): boolean {
-    return this.source !== undefined && 'text' in this.source;
+  get picked(): PickedKeys | undefined {
+    return this.source && 'text' in this.source ? this.source : undefined;
   }
 
   /** The name of the loaded log, if it doesn't say which pool took each request. */
@@ -107,7 +109,7 @@ export class KeyLoader implements Disposable {
     const reading = ++this.reading;
     const loaded = await loadKeys(this.source, this.context, this.query);
     if (reading !== this.reading) return;
-    this.loaded = { ...loaded, isPicked: this.isPicked };
+    this.loaded = { ...loaded, isPicked: this.picked !== undefined };
     this.changed();
   }
 }

@@ -34,12 +34,23 @@ export interface QuestionContext extends Pick<Services, 'ui'> {
 export class RingQuestions {
   constructor(private readonly context: QuestionContext) {}
 
-  /** Prompts for a new ring's servers. Returns undefined if no file is chosen. */
-  async chooseMembers(from: 'znode' | 'file' | 'list'): Promise<RingMembers | undefined> {
+  /**
+   * Prompts for a new ring's servers. Returns undefined if no file is chosen.
+   * @param typed what the user has already typed for a list
+   */
+  async chooseMembers(
+    from: 'znode' | 'file' | 'list',
+    typed = '',
+  ): Promise<RingMembers | undefined> {
     const { ui } = this.context;
     const title = l10n.t('Show Hash Ring');
     if (from === 'znode') return this.chooseZnode(title);
-    if (from === 'list') return { servers: await this.typeServers(title) };
+    if (from === 'list') {
+      const servers = parseServerText(typed);
+      // A single word is more likely a search that found nothing.
+      const isList = !isProblems(servers) && servers.length > 1;
+      return { servers: isList ? servers : await this.typeServers(title, typed) };
+    }
     const file = await ui.pickFile({ title, action: l10n.t('Show Ring') });
     return file === undefined ? undefined : this.readMembers(file);
   }
@@ -57,7 +68,7 @@ export class RingQuestions {
     if (file === undefined) return undefined;
     const name = texts.nameOf(file);
     return name === undefined
-      ? { label: basename(file), text: await texts.read(file) }
+      ? { label: basename(file), text: await texts.read(file), localPath: file }
       : { file: name };
   }
 
@@ -100,7 +111,7 @@ export class RingQuestions {
     });
   }
 
-  private async typeServers(title: string, value = ''): Promise<Server[]> {
+  private async typeServers(title: string, value: string): Promise<Server[]> {
     const { ui } = this.context;
     const text = await ui.input({
       title,

@@ -1,5 +1,5 @@
 import { copyFile, readFile, symlink, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { percent } from '../../../src/domain/common/numbers';
 import { isProblems } from '../../../src/domain/common/problem';
@@ -456,6 +456,40 @@ export const rings = (scene: () => Scene) =>
       await expect.poll(() => page().locator('#preset').inputValue()).toBe('nginx-consistent');
       const saved = JSON.parse(await readFile(file('saved.zkring.json'), 'utf8')) as object;
       expect(saved).toMatchObject({ preset: 'nginx-consistent', members: { servers: [{}, {}] } });
+    });
+
+    longIt('takes a list in the first box, and saves its keys or says that it can’t', async () => {
+      const { quickInput, notifications } = workbench;
+      const save = async (path: string): Promise<unknown> => {
+        await workbench.page.locator('.tab', { hasText: 'Ring of' }).click();
+        await page().getByText('of 3 keys').first().waitFor();
+        await page().getByRole('button', { name: 'Export…' }).click();
+        await quickInput.pick('Ring file');
+        await quickInput.saveFile('ring.zkring.json', path);
+        await workbench.tab(basename(path)).waitFor();
+        return JSON.parse(await readFile(path, 'utf8'));
+      };
+      await writeFile(file('../outside.txt'), 'k1\nk2\nk3\n');
+      await workbench.closeEditors();
+      await workbench.run('ZooKeeper: Show Hash Ring (Consistent Hashing, Key Placement)…');
+      await quickInput.title('Show Hash Ring');
+      await quickInput.fill('a:1, b:2=2');
+      await quickInput.accept();
+      await expect.poll(names).toEqual(['a:1', 'b:2']);
+      await page().getByRole('button', { name: 'Load keys…' }).click();
+      await quickInput.chooseFile(file('../outside.txt'));
+      await page().getByText('of 3 keys').first().waitFor();
+
+      expect(await save(file('../beside.zkring.json'))).toHaveProperty('keys.file', 'outside.txt');
+      await page().getByText('of 3 keys').first().waitFor();
+      expect(await save(file('apart.zkring.json'))).not.toHaveProperty('keys');
+      await notifications.find(/keys from outside\.txt aren’t saved/);
+      await notifications.clear();
+
+      await page().getByRole('button', { name: 'Load keys…' }).click();
+      await quickInput.chooseFile(file('../outside.txt'));
+      await notifications.find(/keys from outside\.txt aren’t saved/);
+      await notifications.clear();
     });
 
     it('remembers the format, the placement and its settings for each folder', async () => {

@@ -167,7 +167,10 @@ async function confirm(
   const isConfirmed = await withProductionLabel(target, ui).decide({
     message: l10n.t('Disconnect clients to even out the servers?'),
     detail: paragraphs.flatMap((lines) => (lines.length > 0 ? lines.join('\n') : [])).join('\n\n'),
-    summary: describePlan(plan),
+    summary: l10n.t(
+      'Sessions to move: {0}. Each is briefly disconnected.',
+      formatCount(plan.moves.length),
+    ),
     actions: [
       { label: l10n.t('Rebalance'), value: true },
       { label: l10n.t('More Options…'), value: false },

@@ -18,6 +18,7 @@ import {
 import type { RolloutRisk } from '../../../services/operations/rollout/options';
 import type { RolloutWay } from '../../../services/operations/rollout/ways';
 import { Canceled, type PickItem, type Prompter } from '../../shared/prompts/prompter';
+import { fitsInRow } from '../../shared/prompts/wrapIntoRows';
 
 /** The user's choice among the ways to act. */
 export type ChosenWay = RolloutWay & { readonly command?: string };
@@ -152,6 +153,26 @@ export function listPreviewSteps({ rows, remaining }: RolloutPreview, isResize: 
     .filter(({ id }) => rest.some((step) => step.id === id))
     .map(({ host }) => displayName(host));
   return [...steps, l10n.t('…and {0} more, on {1}', rest.length, commaList([...new Set(hosts)]))];
+}
+
+/** Names a preview's main risk in one row. The dialog that follows has the full text. */
+export function summarizePreview({
+  verdict,
+  remaining,
+  explanation,
+}: RolloutPreview): string | undefined {
+  const isPossible = verdict === 'safe' || verdict === 'consent';
+  if (isPossible && remaining.some(({ consent }) => consent === 'outage'))
+    return l10n.t('Expect an outage, during which no clients are served.');
+  const [first] = explanation;
+  if (first === undefined)
+    return remaining.some(({ action }) => action === 'restart')
+      ? l10n.t('Each restart briefly disconnects clients.')
+      : undefined;
+  if (fitsInRow(first)) return first;
+  return isPossible
+    ? l10n.t('Read the warnings before you start.')
+    : l10n.t('The details give the reason.');
 }
 
 /** Joins a preview's paragraphs. Line breaks in a server's text can't push a warning out of sight. */

@@ -38,6 +38,7 @@ import {
   confirmDepartures,
   joinPreview,
   listPreviewSteps,
+  summarizePreview,
   type ChosenWay,
 } from './questions';
 import { RolloutRun } from './rolloutRun';
@@ -187,11 +188,10 @@ export async function startRollout(services: Services, choices: RolloutChoices):
     !isPossible && preview.verdict !== 'done' && { label: l10n.t('Show Health'), value: 'health' },
     !isResize && { label: l10n.t('Choose Servers…'), value: 'servers' },
   ];
-  const [outage] = describeRisks(preview.remaining);
   const answer = await ui.decide({
     message: describeVerdict(preview, isResize),
     detail: joinPreview(paragraphs),
-    summary: (isPossible ? outage : undefined) ?? preview.explanation[0],
+    summary: summarizePreview(preview),
     actions: actions.filter((action) => action !== false),
   });
   const again = async (change: Partial<RolloutChoices>) => {
@@ -208,6 +208,7 @@ export async function startRollout(services: Services, choices: RolloutChoices):
   if (answer !== 'start') return;
 
   if (resize) await confirmDepartures(ui, resize.change);
+  const [outage] = describeRisks(preview.remaining);
   // Once the rollout runs, it could only ask through a notification.
   if (outage !== undefined && !(await askConsent(ui, 'outage', outage))) return;
   continueWithoutBox();

@@ -1,6 +1,11 @@
 import { expect, it } from 'vitest';
 import type { RolloutPreview } from '../../../../src/domain/operations/rollout/progress';
-import { joinPreview, listPreviewSteps } from '../../../../src/ui/operations/rollout/questions';
+import {
+  joinPreview,
+  listPreviewSteps,
+  summarizePreview,
+} from '../../../../src/ui/operations/rollout/questions';
+import { fitsInRow } from '../../../../src/ui/shared/prompts/wrapIntoRows';
 import { plainLines } from '../../../../src/ui/shared/text/plainText';
 
 it('keeps each text on one line, and leaves out empty paragraphs', () => {
@@ -12,4 +17,19 @@ it('shows every host, however many steps there are', () => {
   const remaining = rows.map(({ id }) => ({ action: 'stop', id, label: `${id}` }));
   const steps = listPreviewSteps({ rows, remaining } as unknown as RolloutPreview, true);
   for (const { host } of rows) expect(plainLines(joinPreview([steps]))).toContain(host);
+});
+
+const LONG = 'A long reason. '.repeat(9);
+
+it.each([
+  ['safe', undefined, [], /disconnects/],
+  ['safe', undefined, [LONG], /warnings/],
+  ['consent', 'outage', [LONG], /outage/],
+  ['unsafe', 'outage', ['Server 2 is down.'], /Server 2/],
+  ['unsafe', 'outage', [LONG], /reason/],
+])('sums up a preview in one row: %s, %s', (verdict, consent, explanation, expected) => {
+  const preview = { verdict, explanation, remaining: [{ action: 'restart', consent }] };
+  const summary = summarizePreview(preview as unknown as RolloutPreview);
+  expect(summary).toMatch(expected);
+  expect(summary).toSatisfy(fitsInRow);
 });

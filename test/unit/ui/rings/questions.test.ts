@@ -82,6 +82,18 @@ describe('choosing the servers of a new ring', () => {
     ui.finish();
   });
 
+  it('takes a list that is already typed', async () => {
+    expect(await questions([]).ask.chooseMembers('list', 'a:1, b:1=2')).toEqual({
+      servers: [{ address: 'a:1' }, { address: 'b:1', weight: 2 }],
+    });
+  });
+
+  it.each(['a:1, b:x', 'inventroy'])('lets the user correct the typed "%s"', async (typed) => {
+    const { ui, ask } = questions([{ type: 'a:1' }]);
+    await ask.chooseMembers('list', typed);
+    expect(ui.prefilled).toEqual([typed]);
+  });
+
   it('rejects a file that is not a JSON server list', async () => {
     const { ask } = questions([{ file: '/other/keys.txt' }]);
     await expect(ask.chooseMembers('file')).rejects.toThrow();
@@ -93,6 +105,7 @@ describe('choosing keys', () => {
     const { ask } = questions([{ file: '/other/many.txt' }, { file: '/ws/keys.txt' }]);
     expect(await ask.chooseKeys('file')).toEqual({
       label: 'many.txt',
+      localPath: '/other/many.txt',
       text: FILES['/other/many.txt'],
     });
     expect(await ask.chooseKeys('file')).toEqual({ file: 'keys.txt' });

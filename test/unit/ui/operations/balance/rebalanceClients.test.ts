@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { silentLogger } from '../../../../../src/base/logger';
 import type { ClientReader } from '../../../../../src/services/operations/balance/clientReader';
 import {
@@ -6,6 +6,7 @@ import {
   rebalanceClients,
 } from '../../../../../src/ui/operations/balance/rebalanceClients';
 import { Canceled } from '../../../../../src/ui/shared/prompts/prompter';
+import { fitsInRow } from '../../../../../src/ui/shared/prompts/wrapIntoRows';
 import { type Answer, ScriptedUser } from '../../../../fakes/scriptedUser';
 import { SimulatedEnsemble } from '../../../services/operations/balance/simulatedEnsemble';
 
@@ -50,6 +51,15 @@ describe('Rebalance Clients', () => {
     expect(ui.asked.join('\n')).toContain('Prod (production): Disconnect clients');
     expect(ui.asked.join('\n')).toContain('Server 1: 30 → 10');
     expect(ui.notices[0]?.message).toMatch(/canceled\. Now 29 .* disconnected: 1\./);
+  });
+
+  it('sums up the plan in one row', async () => {
+    const { ui, run } = setUp([MANUAL, { press: undefined }]);
+    const decide = vi.spyOn(ui, 'decide');
+    await expect(run()).rejects.toThrow(Canceled);
+    const summary = decide.mock.lastCall?.[0].summary;
+    expect(summary).toContain('20');
+    expect(summary).toSatisfy(fitsInRow);
   });
 
   it('shows the plan on a read-only connection, but does not act', async () => {
