@@ -79,7 +79,7 @@ export function PlanHeader({
   );
 }
 
-function FilesLine({ folder, state, conflicts = [] }: ReportFiles) {
+function FilesLine({ shownFolder, state, conflicts = [] }: ReportFiles) {
   const texts = {
     current: l10n.t('up to date'),
     outOfDate: l10n.t('out of date'),
@@ -99,7 +99,7 @@ function FilesLine({ folder, state, conflicts = [] }: ReportFiles) {
   return (
     <span class="files" role="status">
       <Button class="link" onClick={() => post({ type: 'showFiles' })}>
-        {l10n.t('Files in {0}', `${folder || '.'}/`)}
+        {l10n.t('Files in {0}', shownFolder)}
       </Button>
       {' · '}
       {tone && <ToneSymbol tone={tone} />} {parts.join(' · ')}

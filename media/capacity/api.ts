@@ -16,4 +16,10 @@ export const { post, listen } = connectHost<FromReportPage, ReportSnapshot | Fil
 export const writeInputs = (...changes: InputChange[]): void =>
   post({ type: 'setInputs', changes });
 
-export const runAction = (action: ReportAction): void => post({ type: 'run', action });
+/** Runs a command on the plan, or goes to a rejected input, whose old value the command would use. */
+export function runAction(action: ReportAction): void {
+  const rejected = document.querySelector<HTMLInputElement>('.inputs [aria-invalid="true"]');
+  if (!rejected || action === 'showText') return post({ type: 'run', action });
+  rejected.focus();
+  rejected.select();
+}

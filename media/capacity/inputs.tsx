@@ -183,6 +183,7 @@ function Input(props: ReportInput & Pick<InputsProps, 'preview'>) {
       onPointerDown={(event) => {
         control.current?.blur();
         setDraft(undefined);
+        setProblem(undefined);
         drag.current = { x: event.clientX, from: number.value, to: number.value };
         event.currentTarget.setPointerCapture(event.pointerId);
         event.preventDefault();

@@ -11,6 +11,8 @@ export interface ReportSnapshot {
 /** How a plan's config files compare with it. */
 export interface ReportFiles {
   readonly folder: string;
+  /** `folder` as the user sees it, which is its full path outside the workspace. */
+  readonly shownFolder: string;
   /** `edited` means that only files with the user's edits differ from the plan. */
   readonly state: 'current' | 'outOfDate' | 'resizing' | 'edited' | 'unknown';
   /** The user's values in those files that contradict the plan, a sentence each. */

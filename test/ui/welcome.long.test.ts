@@ -156,6 +156,8 @@ describe('the installed extension with no folder and no connection', { tags: 'we
       for (const number of [1, 2, 3]) {
         await workbench.quickInput.title(`Write Config Files (${number}/3)`);
         if (number === 2) await workbench.quickInput.fill('a.example, b.example, c.example');
+        if (number === 3)
+          await workbench.quickInput.widget.getByText(join(folder, 'own.zkconfig')).waitFor();
         await workbench.quickInput.accept();
       }
       await workbench.page.locator('.tab', { hasText: 'PLAN.md' }).waitFor();
@@ -166,6 +168,11 @@ describe('the installed extension with no folder and no connection', { tags: 'we
       await expect.poll(() => workbench.page.locator('iframe.webview:visible').count()).toBe(1);
       await workbench.webview().getByRole('link', { name: 'zoo.cfg' }).click();
       await workbench.tab('zoo.cfg').waitFor();
+      await workbench.tab('own.zkplan.json').click();
+      await workbench
+        .webview()
+        .getByText(`Files in ${join(folder, 'own.zkconfig')}`)
+        .waitFor();
       await workbench.closeEditors();
     });
 

@@ -107,6 +107,23 @@ export const plans = (scene: () => Pick<Scene, 'workbench'>) =>
       expect(files).toEqual(['.gitattributes', 'PLAN.md', 'docker-compose.yml']);
     });
 
+    it('goes to a rejected input instead of writing its old value', async () => {
+      const page = workbench.webview();
+      const field = page.locator('label:has(.drag)').first();
+      const input = field.locator('input');
+      const symbol = page.locator('.verdict > .symbol');
+      const before = await input.inputValue();
+      await input.fill('lots');
+      await button('Write Config Files…').click();
+      await field.locator(':focus').waitFor();
+      await symbol.waitFor({ state: 'hidden' });
+      expect(await workbench.quickInput.widget.isVisible()).toBe(false);
+      // Pressing the name to drag it restores the value, which must not stay rejected.
+      await field.locator('.drag').click();
+      await symbol.waitFor();
+      expect(await input.inputValue()).toBe(before);
+    });
+
     it('writes the new files after the plan moves to another deployment', async () => {
       const runsOn = workbench.webview().locator('select:has(option[value="kubernetes"])');
       await runsOn.selectOption('kubernetes');

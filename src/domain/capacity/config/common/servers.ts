@@ -169,6 +169,20 @@ function createIdGenerator(known: KnownServers): () => number {
 /** The placeholder host name for a server whose address is unknown. */
 export const placeholderHost = (id: number): string => `zk${id}`;
 
+/**
+ * Continues host names that differ only in their server's ID, or else returns the placeholder. The
+ * user must confirm it, because no file marks a guess as it does a placeholder.
+ */
+export function guessHost(id: number, others: readonly { id: number; host: string }[]): string {
+  const [, start, digits = '', end = ''] =
+    /^([a-z-]+)(\d+)(.*)$/i.exec(others[0]?.host ?? '') ?? [];
+  if (start === undefined) return placeholderHost(id);
+  const hostOf = (n: number): string => start + String(n).padStart(digits.length, '0') + end;
+  return others.every((other) => other.host === hostOf(other.id))
+    ? hostOf(id)
+    : placeholderHost(id);
+}
+
 /** A standalone server needs neither a server list nor `myid`. */
 export const isStandalone = (servers: readonly PlannedServer[]): boolean => servers.length === 1;
 

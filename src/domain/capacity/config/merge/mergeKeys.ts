@@ -26,7 +26,7 @@ export function findOwnValues(text: string): Map<string, string> {
  * Merges the generated keys in `text` into the existing file `now`, each below its generated
  * comment. For a duplicate key, updates the last occurrence, which is the effective one. Removes
  * keys that are no longer generated and stale keys that match `owns`. Keys in `keeps` retain their
- * values, and so do those that the user changed or added. Returns
+ * values, and so do those that the user changed or added. New servers follow the others. Returns
  * undefined if `now` is too long to be a config file.
  */
 export function mergeKeys(
@@ -51,6 +51,7 @@ export function mergeKeys(
   const out: string[] = [];
   // Never drop lines before this index: a continuation line can look like a generated comment.
   let fixed = 0;
+  let serversEnd: number | undefined;
   const keep = (some: readonly string[]): void => {
     for (const line of some) out.push(line); // spreading could exceed the argument limit
     fixed = out.length;
@@ -73,6 +74,7 @@ export function mergeKeys(
       missing.delete(entry.key);
       dropReasons();
       keep([...fresh.comments, ...(isKept(entry, fresh, keeps) ? own : [fresh.line])]);
+      if (isServer(entry)) serversEnd = out.length;
       continue;
     }
     const isOwned = fresh === undefined && owns.some((start) => entry.key.startsWith(start));
@@ -86,6 +88,11 @@ export function mergeKeys(
       continue;
     }
     if (out.at(-1) === '' && (lines[at + 1] ?? '') === '') at++; // drop its blank line too
+  }
+  if (serversEnd !== undefined) {
+    const servers = [...missing.values()].filter(isServer);
+    out.splice(serversEnd, 0, ...servers.flatMap(linesOf));
+    for (const { key } of servers) missing.delete(key);
   }
   const header = HEADER.exec(text)?.[0] ?? '';
   const merged = appendEntries(out, [...missing.values()]).replace(HEADER, () => header);
@@ -101,12 +108,14 @@ const HEADER = /^(?:# \[plan\] .*\n)+(?=\n)/;
 const isKept = (entry: CfgEntry, fresh: KeyEntry, keeps: readonly string[]): boolean =>
   entry.value === fresh.value || keeps.includes(entry.key);
 
+const isServer = ({ key }: { readonly key: string }): boolean => key.startsWith('server.');
+
+const linesOf = ({ comments, line }: KeyEntry): string[] => ['', ...comments, line];
+
 function appendEntries(lines: readonly string[], missing: readonly KeyEntry[]): string {
   if (missing.length === 0) return lines.join('\n');
   const start = endLine(lines.join('\n'));
-  return (
-    start + missing.map(({ comments, line }) => ['', ...comments, line, ''].join('\n')).join('')
-  );
+  return start + missing.map((entry) => [...linesOf(entry), ''].join('\n')).join('');
 }
 
 function parseGeneratedEntries(text: string): KeyEntry[] {

@@ -15,6 +15,8 @@ import type { ReportFiles } from '../../../../protocol/report';
 
 /** A plan's workspace folder, or else its own. Paths are relative to it, with `/` separators. */
 export interface ConfigFolder {
+  /** Names a folder for the user, with its full path if it is outside the workspace. */
+  describe(folder: string): string;
   /** Returns the reason why a file or folder is not writable, or undefined if it is. */
   refusal(path: string): Promise<string | undefined>;
   /** Returns the contents of the files that exist. Rejects if a symlink leads out of the folder. */
@@ -32,6 +34,7 @@ export interface Destination {
   readonly planPath: string;
   readonly planFile: string;
   readonly folder: string;
+  readonly shownFolder: string;
   readonly name: string;
   readonly targets: ReadonlySet<ConfigTarget>;
   /** Reads files by their paths in `folder`. */
@@ -56,7 +59,7 @@ export async function findDestination(
   const read = (paths: readonly string[]) => readIn(root, folder, paths);
   const name = (await findEnsembleName(read))?.name ?? defaultEnsembleName(planFile);
   const targets = new Set(await findTargets(facts, name, read));
-  return { planPath, planFile, folder, name, targets, read };
+  return { planPath, planFile, folder, shownFolder: root.describe(folder), name, targets, read };
 }
 
 /** Compares a plan with its files. Returns undefined if it has none. */
@@ -64,12 +67,16 @@ export async function compareFiles(
   facts: PlanFacts,
   destination: Destination,
 ): Promise<ReportFiles | undefined> {
-  const { folder, read } = destination;
+  const { folder, shownFolder, read } = destination;
   const found = await configChanges(facts, destination, read);
-  if (isProblems(found)) return { folder, state: 'unknown' };
+  if (isProblems(found)) return { folder, shownFolder, state: 'unknown' };
   const kinds = found.changes.map(({ kind }) => kind);
   if (kinds.every((kind) => kind === 'new')) return undefined;
-  const files = { folder, conflicts: found.notes.filter(contradictsPlan).map(noteText) };
+  const files = {
+    folder,
+    shownFolder,
+    conflicts: found.notes.filter(contradictsPlan).map(noteText),
+  };
   if (found.notes.some(({ kind }) => kind === 'stage')) return { ...files, state: 'resizing' };
   if (kinds.includes('new') || kinds.includes('changed')) return { ...files, state: 'outOfDate' };
   return { ...files, state: kinds.includes('edited') ? 'edited' : 'current' };

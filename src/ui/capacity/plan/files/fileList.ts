@@ -25,13 +25,14 @@ export async function listOptionalFiles(
   const hasZooCfg = destination.targets.has('zoo');
   const candidates: PickItem<ConfigTarget[]>[] = [
     { label: l10n.t('Add the pool’s proxy configuration'), value: ['pool'] },
-    {
-      label: l10n.t('Add metrics and alerts for Prometheus'),
-      ...(hasZooCfg && {
-        detail: l10n.t('Needs a build with the provider; Debian’s 3.8 does not start with it'),
-      }),
-      value: ['metrics', 'prometheus'],
-    },
+    // Containers always have metrics.
+    hasZooCfg
+      ? {
+          label: l10n.t('Add metrics and alerts for Prometheus'),
+          detail: l10n.t('Needs a build with the provider; Debian’s 3.8 does not start with it'),
+          value: ['metrics', 'prometheus'],
+        }
+      : { label: l10n.t('Add alerts for Prometheus'), value: ['prometheus'] },
   ];
   if (hasZooCfg)
     candidates.push({

@@ -58,7 +58,12 @@ async function reviewAndWrite(
   for (const change of pending) await checkWritable(change);
   const optional = await listOptionalFiles(chosen.facts, chosen, found.changes);
   if (pending.some(({ kind }) => kind === 'changed')) await show(pending);
-  const added = await reviewFiles({ ...found, optional }, header, ui, show);
+  const added = await reviewFiles(
+    { ...found, folder: chosen.shownFolder, optional },
+    header,
+    ui,
+    show,
+  );
   if (added) {
     const targets = new Set([...chosen.targets, ...added]);
     return reviewAndWrite({ ...chosen, targets }, header, root, ui);
@@ -102,7 +107,7 @@ async function listFiles(chosen: Choices) {
     warnings.push(l10n.t('{0}: {1}', l10n.t('This plan needs a change'), commaList(missed)));
   const other = await findOtherPlan(planFile, read);
   if (other) warnings.unshift(l10n.t('This folder has the files of {0}', other));
-  return { folder, changes, warnings, servers, texts: await read(changes.map(({ path }) => path)) };
+  return { changes, warnings, servers, texts: await read(changes.map(({ path }) => path)) };
 }
 
 /** Returns the edit that saves the folder, hosts and TLS choice in the plan, if one is needed. */

@@ -1,6 +1,6 @@
 import * as l10n from '../../../../base/l10n';
 import { UserError } from '../../../../base/userError';
-import { parseHosts } from '../../../../domain/capacity/config/common/servers';
+import { guessHost, parseHosts } from '../../../../domain/capacity/config/common/servers';
 import { configChanges } from '../../../../domain/capacity/config/configChanges';
 import { findTlsFile } from '../../../../domain/capacity/config/write';
 import { hasRunningServers } from '../../../../domain/capacity/inputs/inputFields';
@@ -67,9 +67,14 @@ export async function askConfigQuestions(
   const setTls = async (hasTls: boolean): Promise<void> => {
     draft.facts = hasTls ? withTls(facts) : facts;
     const found = await configChanges(draft.facts, destination, read);
-    const added = isProblems(found) ? [] : found.servers.filter((server) => server.isNew);
-    const areNamed = added.every(({ id }) => id in facts.input.ensemble.hosts);
-    draft.proposed = areNamed ? [] : added.map(({ host }) => host);
+    const servers = isProblems(found) ? [] : found.servers;
+    const named = servers.filter(
+      (server) => !server.isNew || server.id in facts.input.ensemble.hosts,
+    );
+    const hosts = servers
+      .filter((server) => server.isNew)
+      .map((server) => (named.includes(server) ? server.host : guessHost(server.id, named)));
+    draft.proposed = named.length === servers.length ? [] : hosts;
   };
   await setTls(needsTls);
   const asked = (name: keyof typeof STEPS) =>

@@ -34,6 +34,12 @@ export class WorkspaceFiles implements ConfigFolder, vscode.Disposable {
     this.preview?.dispose();
   }
 
+  describe(folder: string): string {
+    if (vscode.workspace.getWorkspaceFolder(this.root)) return `${folder || '.'}/`;
+    const uri = this.uriOf(folder);
+    return findLocalPath(uri) ?? uri.path;
+  }
+
   async refusal(path: string): Promise<string | undefined> {
     const root = findLocalPath(this.root);
     const shown = path === '' ? this.root.path : path;

@@ -20,6 +20,8 @@ class MemoryFolder implements ConfigFolder {
   /** Refusal messages by path. */
   readonly refusals = new Map<string, string>();
 
+  describe = (path: string): string => `/home/kim/${path}`;
+
   refusal = (path: string): Promise<string | undefined> => Promise.resolve(this.refusals.get(path));
 
   read(paths: readonly string[]): Promise<Map<string, string>> {
@@ -147,6 +149,41 @@ describe('writing config files', () => {
     expect(first).toBe('Nothing to write');
     expect(new Set(paths.map(at))).toEqual(new Set(folder.files.keys()));
     expect((await run(await writtenFolder(), facts, 'cancel')).labels).not.toContain(offers[0]);
+  });
+
+  it.each(['compose', 'kubernetes'] as const)(
+    'offers only alerts for %s, which always has metrics',
+    async (runsOn) => {
+      const folder = new MemoryFolder();
+      const answers: Answer[] = runsOn === 'compose' ? [WRITE] : ['pickActive', WRITE];
+      const { labels } = await run(folder, sampleFacts('queue', { runsOn }), ...answers);
+      expect([...folder.files.values()].join()).toContain('PrometheusMetricsProvider');
+      expect(labels).toContain('Add alerts for Prometheus');
+    },
+  );
+
+  it('says where the files go, and where they are', async () => {
+    const folder = new MemoryFolder();
+    const shownFolder = '/home/kim/plans/queue.zkconfig';
+    const { user } = await run(folder, facts, ...FIRST, WRITE);
+    expect(user.offered.at(-1)?.[0]?.description).toBe(shownFolder);
+    const destination = await findDestination(facts, PLAN, folder);
+    expect(await compareFiles(facts, destination)).toMatchObject({ shownFolder });
+  });
+
+  it.each([
+    ['zk1.example.com, zk2.example.com, zk3.example.com', 'zk4.example.com, zk5.example.com'],
+    ['zoo-01.dc1, zoo-02.dc1, zoo-03.dc1', 'zoo-04.dc1, zoo-05.dc1'],
+    ['zk1.east, zk2.west, zk3.north', 'zk4, zk5'],
+    ['10.0.0.1, 10.0.0.2, 10.0.0.3', 'zk4, zk5'],
+  ])('follows %s with %s, in one list', async (first, added) => {
+    const folder = new MemoryFolder();
+    await run(folder, facts, 'pickActive', { type: first }, WRITE);
+    append(folder, 'zoo.cfg', 'ours=1');
+    await run(folder, sampleFacts('queue', { voters: 5 }), 'accept', WRITE);
+    const text = folder.files.get(at('zoo.cfg')) ?? '';
+    expect(text.match(/(?<=^server\.\d=)[^:]+/gm)?.join(', ')).toBe(`${first}, ${added}`);
+    expect(text).toMatch(/(?:\n# .*\nserver\..*\n){5}/);
   });
 
   it('previews changes before confirming, and previews a single file when it is selected', async () => {
