@@ -11,7 +11,7 @@ import { labelField } from './znodeLabels';
 
 const MAX_EVENTS = 5_000;
 /** How far apart the reply to a write and its event may be. */
-const ECHO_MS = 1_000;
+export const ECHO_MS = 1_000;
 const ECHOES: Partial<Record<WriteEntry['operation'], readonly FeedEvent['type'][]>> = {
   create: ['created'],
   delete: ['deleted'],

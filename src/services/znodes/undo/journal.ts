@@ -140,6 +140,8 @@ export interface UndoEntry extends JournaledChange {
   readonly id: string;
   /** Start time, in milliseconds since the epoch. */
   readonly time: number;
+  /** When a complete change ended, by its file's modification time. Set by `UndoStore.list`. */
+  readonly endTime?: number | undefined;
   readonly start?: ChangeStart | undefined;
   /** The terminal in which `zkw` made the change. */
   readonly terminal?: string | undefined;

@@ -62,6 +62,7 @@ export const shortIdOf = (id: string): string => id.slice(-8);
 
 /** The information in the first and last lines of a journal file. */
 interface UndoFileSummary {
+  readonly modified?: number;
   readonly size: number;
   /** Undefined if the first line is not a valid header. */
   readonly header: JournalHeader | undefined;
@@ -170,7 +171,12 @@ export class UndoFiles implements UndoStore {
     }
     this.complete = complete;
     const headers = found.map(([, header]) => header);
-    return Promise.all(found.map((entry) => this.toEntry(...entry, headers)));
+    return Promise.all(
+      found.map(async ([id, header, isComplete]) => ({
+        ...(await this.toEntry(id, header, isComplete, headers)),
+        endTime: complete.get(id)?.modified,
+      })),
+    );
   }
 
   async read(id: string): Promise<UndoRecord | undefined> {
@@ -234,10 +240,10 @@ export class UndoFiles implements UndoStore {
     let file: FileHandle | undefined;
     try {
       file = await open(this.fileOf(id));
-      const { size } = await file.stat();
+      const { size, mtimeMs: modified } = await file.stat();
       const [first = ''] = (await readTextAt(file, 0, Math.min(size, HEADER_BYTES))).split('\n', 1);
       const tail = await readTextAt(file, Math.max(0, size - END_LINE.length), END_LINE.length);
-      return { size, header: parseHeader(first), isComplete: tail === END_LINE };
+      return { size, modified, header: parseHeader(first), isComplete: tail === END_LINE };
     } catch {
       return { size: 0, header: undefined, isComplete: false }; // deleted in the meantime
     } finally {

@@ -1,4 +1,5 @@
 import * as l10n from '../../../base/l10n';
+import { UserError } from '../../../base/userError';
 import { commaList, sentences } from '../../../domain/common/joinText';
 import type { AclEntry } from '../../../domain/znodes/acl';
 import { displayName } from '../../../domain/znodes/displayName';
@@ -7,7 +8,9 @@ import { sameVersion, type ZnodeStat } from '../../../domain/znodes/stat';
 import { equalBytes } from '../../../domain/znodes/values/bytes';
 import { planCreate } from '../../../services/znodes/changes/plans/createPlan';
 import { planOverwrite } from '../../../services/znodes/changes/plans/updatePlan';
+import { isOutcomeUnknown } from '../../../services/znodes/undo/journal';
 import { ZkError } from '../../../zk/api/errors';
+import { describeError } from '../../../zk/api/errorText';
 import type { Session } from '../../../zk/sessions';
 import { Canceled } from '../../shared/prompts/prompter';
 import { SingleWrite, type ChangeServices } from '../../shared/znodes/runChange';
@@ -52,7 +55,8 @@ export interface SessionPath {
 
 /**
  * Saves a text if the znode is still at its base version. If the znode was changed, re-created or
- * deleted, the user decides. Rejects with the server's error.
+ * deleted, the user decides. Rejects with the server's error, or with a `UserError` if the first
+ * read gets no answer.
  * @param encode encodes the text the same way as the value that it replaces
  */
 export async function saveZnode(
@@ -66,10 +70,14 @@ export async function saveZnode(
   let agreed = base;
   let isAsked = false;
   let reviewed: BaseVersion | undefined;
-  for (;;) {
+  for (let isFirst = true; ; isFirst = false) {
     // Signing in with SASL replaces the session.
     const session = context.sessions.get(address.session.id) ?? address.session;
-    const present = await read(session, path);
+    const present = await read(session, path).catch((error: unknown) => {
+      // Only in the first round is it certain that no write was sent.
+      if (!isFirst || !isOutcomeUnknown(error)) throw error;
+      throw new UserError(l10n.t('it was not saved, because {0}', describeError(error)));
+    });
     if (!present) {
       const reason = l10n.t('{0} has been deleted on the server.', path);
       try {

@@ -12,7 +12,7 @@ import {
   groupFeedEvents,
   type FeedLine,
 } from '../../../services/znodes/feed/feedLines';
-import type { RecordedFeed } from '../../../services/znodes/feed/sessionFeeds';
+import { ECHO_MS, type RecordedFeed } from '../../../services/znodes/feed/sessionFeeds';
 import { thinFeed } from '../../../services/znodes/feed/thinFeed';
 import type { UndoEntry } from '../../../services/znodes/undo/journal';
 import { isNote, summarizeCoverage } from './feedCoverage';
@@ -63,6 +63,7 @@ export function listSeenRows(
       entries.find(
         (other) =>
           other.time <= time &&
+          time <= (other.endTime ?? Infinity) + ECHO_MS &&
           (type === 'childrenChanged'
             ? affects(other, path)
             : mayHaveWritten(other, WRITE_TYPES[type], path)),

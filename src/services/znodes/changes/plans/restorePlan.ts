@@ -117,7 +117,8 @@ export async function planRestore(
   const { deletes, refused: notEmpty } = draftDeletes(deleteCandidates);
   return {
     kind: 'restore',
-    paths,
+    // The undo of a copy leaves its source alone.
+    paths: kind === 'copy' ? paths.slice(1) : paths,
     creates: reachable,
     updates,
     deletes,

@@ -3,6 +3,8 @@ import { CreatedModes } from '../../../../../src/services/znodes/undo/journal';
 import { baseOf } from '../../../../../src/ui/znodes/documents/baseVersions';
 import { ProductionSaves } from '../../../../../src/ui/znodes/documents/productionSaves';
 import { saveZnode, type SaveContext } from '../../../../../src/ui/znodes/documents/save';
+import { ZkError } from '../../../../../src/zk/api/errors';
+import { describeWriteError } from '../../../../../src/zk/api/errorText';
 import type { Session } from '../../../../../src/zk/sessions';
 import { ScriptedUser, type Answer } from '../../../../fakes/scriptedUser';
 import { solrState, solrTree } from '../../../../fixtures/applications';
@@ -97,6 +99,23 @@ describe('a save', () => {
     await race.setAcl('/a', 'world:anyone:r');
     const { save } = await open('/a', []);
     await expect(save('mine')).rejects.toMatchObject({ code: 'NoAuth', connectionId: 'dev' });
+  });
+
+  it.each([
+    ['getData', 'it was not saved, because the server did not answer in time'],
+    ['setData', 'may or may not have been done'],
+  ] as const)('says what is known if %s gets no answer', async (request, message) => {
+    await race.ours.create('/a=old');
+    const { save } = await open('/a', []);
+    race.intercept(request, () => Promise.reject(new ZkError('OperationTimeout', request)));
+    expect(await save('mine').catch(describeWriteError)).toContain(message);
+  });
+
+  it('is listed with its end, so that History attributes no later write to it', async () => {
+    await race.ours.create('/a=old');
+    await (await open('/a', [])).save('mine');
+    const [entry] = await race.ours.undo.list();
+    expect(entry?.endTime).toBeCloseTo(Date.now(), -5);
   });
 
   it('re-creates a deleted znode after one dialog, and journals its value for History', async () => {

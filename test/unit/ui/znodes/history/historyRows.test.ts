@@ -151,6 +151,12 @@ it('names a replacement and counts its znodes', async () => {
   ]);
 });
 
+it('does not count the two paths of an undone rename as two znodes', () => {
+  const entries = [journaled(1, 'restore', '/flag', '/flag2')];
+  const rows = mergeRows({ entries, seen: [], logged: [], chroot: ROOT });
+  expect(describeAll(rows)).toEqual(['/flag restored · 1 · by you']);
+});
+
 it('shortens the parents in a long path before the name', () => {
   const entries = [journaled(1, 'setData', '/dubbo/config/dubbo/shop.Orders::.condition-router')];
   const [text] = describeAll(mergeRows({ entries, seen: [], logged: [], chroot: ROOT }));

@@ -85,6 +85,19 @@ it('lists all of an undone deletion, although earlier changes wrote the same zno
   ]);
 });
 
+it('lists an undone rename in a subtree that was restored earlier', () => {
+  const entries = [{ id: 'undo', kind: 'restore', time: 0, endTime: 10, paths: ['/c'] }];
+  const events = [
+    { type: 'created', path: '/c/flag', time: 500, isInferred: true },
+    { type: 'created', path: '/c/flag2', time: 5000 },
+    { type: 'deleted', path: '/c/flag', time: 5000 },
+  ].map((event) => ({ ...event, isOurs: true }));
+  expect(list(events, '', entries).map(({ text }) => text)).toEqual([
+    '/c/flag deleted',
+    '/c/flag2 created',
+  ]);
+});
+
 it('gives an outage one row, and puts the notes last', () => {
   const watching = [{ type: 'watching' }, { type: 'gap', reason: 'unreadable', path: '/x' }];
   const outage = ['disconnected', 'expired'].map((reason) => ({ type: 'gap', reason }));

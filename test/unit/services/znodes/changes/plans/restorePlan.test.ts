@@ -67,6 +67,14 @@ describe('the undo of a save', () => {
   });
 });
 
+it('does not name the source in the undo of a copy', async () => {
+  await race.ours.create('/t', '/t/a');
+  await planAndRun(race.ours, 'copy', '/t/a', '/t/b');
+  const change = await race.ours.lastChange();
+  const { paths } = await planRestore(race.ours.client, change, race.ours.rateLimiter());
+  expect(paths).toEqual(['/t/b']);
+});
+
 describe('the undo of a move', () => {
   const move = async () => {
     await race.ours.create('/t', '/t/from', '/t/from/a=only copy', '/t/to');
