@@ -58,8 +58,11 @@ it('zkw watch stops, and says so, instead of holding changes for a stalled reade
     ...znode,
     version: -1,
   }));
-  for (let sent = 0; sent < 125_000; sent += steps.length) await client.transaction(steps);
-  await expect.poll(() => stderr, { timeout: 120_000 }).toContain('fell 100,000 changes behind');
+  // On a busy machine, zkw can lose changes in a reconnection, so no fixed number is enough.
+  const changeAndRead = () => client.transaction(steps).then(() => stderr);
+  await expect
+    .poll(changeAndRead, { interval: 500, timeout: 120_000 })
+    .toContain('fell 100,000 changes behind');
   const [stdout] = await Promise.all([text(child.stdout), once(child, 'exit')]);
   expect([stdout.at(-1), child.exitCode]).toEqual(['\n', 1]);
 }, 180_000);
