@@ -273,7 +273,7 @@ function readReport(path) {
 
 /**
  * Summarizes a vitest report. If a hook or import fails, vitest marks the file's tests as skipped,
- * but they count as failed here.
+ * but they count as failed here. Beside a failed test, they may have been skipped by `it.only`.
  * @typedef {{ status: string, fullName: string, tags: string[], failureMessages: string[],
  *   meta: { missing?: string[] } }} VitestTest
  * @param {{ testResults: { name: string, status: string, message: string, assertionResults:
@@ -281,16 +281,18 @@ function readReport(path) {
  * @param {readonly string[]} tags if not empty, only tests with one of these tags count
  * @returns {Result}
  */
-function vitestResult({ testResults }, tags) {
+export function vitestResult({ testResults }, tags) {
   const result = structuredClone(NOTHING);
   for (const { name, status, message, assertionResults } of testResults) {
     const file = relative(PROJECT, name);
     const failedBefore = result.failed;
+    const isSetupBroken =
+      status === 'failed' && assertionResults.every((test) => test.status !== 'failed');
     for (const test of assertionResults) {
       if (tags.length > 0 && !tags.some((tag) => test.tags.includes(tag))) continue;
       if (test.status === 'passed') result.passed++;
       else if (test.meta.missing) result.unmet.push(test.meta.missing);
-      else if (test.status === 'failed' || status === 'failed') {
+      else if (test.status === 'failed' || isSetupBroken) {
         result.failed++;
         const title = `${file} › ${test.fullName}`;
         result.failures.push({ title, message: test.failureMessages.join('\n') });

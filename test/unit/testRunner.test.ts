@@ -4,6 +4,7 @@ import { parse } from 'yaml';
 import { listRuns, LONG_PARTS } from '../tools/longParts.mjs';
 import { listNeeds } from '../tools/programs/needs.mjs';
 import { PROGRAMS } from '../tools/programs/programs.mjs';
+import { vitestResult } from '../tools/suites.mjs';
 import { summarize } from '../tools/summary.mjs';
 
 const FILES = readdirSync('test', { recursive: true, encoding: 'utf8' })
@@ -70,4 +71,14 @@ describe('the parts of the long run', () => {
       LONG_PARTS,
     );
   });
+});
+
+it.each([
+  ['as failed if its setup broke', 'skipped', { failed: 2, skipped: 0 }],
+  ['as skipped beside a test that failed', 'failed', { failed: 1, skipped: 1 }],
+])('counts a failed file’s skipped tests %s', (_, first, counts) => {
+  const test = { fullName: 'a', tags: [], failureMessages: [], meta: {} };
+  const assertionResults = [first, 'skipped'].map((status) => ({ ...test, status }));
+  const file = { name: 'a.test.ts', status: 'failed', message: '', assertionResults };
+  expect(vitestResult({ testResults: [file] }, [])).toMatchObject(counts);
 });
