@@ -28,11 +28,11 @@ jobs:
             applications,
             releases,
             survival,
+            pods,
             capacity,
             campaign,
             incidents,
             health,
-            pods,
             members,
             operations,
             znodes,
@@ -58,7 +58,7 @@ jobs:
         uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
       - if: matrix.part == 'pods'
         run: |
-          micromamba create --yes --prefix /opt/k8s --channel conda-forge kubernetes-server=1.34 kubernetes-node=1.34 kubernetes-client=1.34 etcd
+          micromamba create --yes --prefix /opt/k8s --channel conda-forge kubernetes-server=1.34 kubernetes-node=1.34 kubernetes-client=1.34 etcd docker-compose
           echo /opt/k8s/bin >> "$GITHUB_PATH"
       - if: matrix.part == 'releases'
         run: |

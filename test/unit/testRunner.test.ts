@@ -65,6 +65,25 @@ describe('the parts of the long run', () => {
     expect(held.sort()).toEqual(all.sort());
   });
 
+  it.each([
+    ['Kubernetes', 'kubernetes-server'],
+    ['Docker Compose', 'docker-compose'],
+    ['Java 25', 'openjdk=25'],
+    ['micromamba', 'setup-micromamba'],
+    ['Electron', 'setup-micromamba'],
+  ] as const)('get %s at night if they need it', (program, source) => {
+    vi.stubEnv('ZKW_LONG', '1');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const { jobs } = parse(readFileSync('.github/workflows/nightly.yml', 'utf8')) as {
+      jobs: { long: { steps: { if?: string }[] } };
+    };
+    const step = jobs.long.steps.find((one) => JSON.stringify(one).includes(source));
+    const lacking = LONG_PARTS.filter((part) => !step?.if?.includes(`'${part}'`))
+      .flatMap(listRuns)
+      .filter(({ suite, filters }) => suite.programs(filters).includes(program));
+    expect(lacking.map(({ name }) => name)).toEqual([]);
+  });
+
   it('all run each night', () => {
     expect(parse(readFileSync('.github/workflows/nightly.yml', 'utf8'))).toHaveProperty(
       'jobs.long.strategy.matrix.part',
