@@ -1,3 +1,4 @@
+import { sumOf } from '../../common/arithmetic';
 import { GIB } from '../../common/numbers';
 import { tolerated } from '../../common/quorum';
 import type { EnsembleInput } from '../inputs/inputFields';
@@ -22,10 +23,12 @@ export const DEFAULT_SNAP_COUNT = 100_000;
 
 type Files = Pick<ServerLoad, 'snapCount' | 'recordBytes' | 'snapshotBytes'>;
 
+const recordBytesOf = (load: ZooKeeperLoad): number => logRecordBytes({ type: 'create', ...load });
+
 /** Returns the bytes of a snapshot and of a log record, and the plan's `snapCount`. */
 export function describeFiles({ snapCount }: EnsembleInput, load: ZooKeeperLoad): Files {
   const snapshot = snapshotBytes(load.znodes, load.sessions);
-  const recordBytes = logRecordBytes({ type: 'create', ...load });
+  const recordBytes = recordBytesOf(load);
   return {
     snapshotBytes: snapshot,
     recordBytes,
@@ -36,6 +39,12 @@ export function describeFiles({ snapCount }: EnsembleInput, load: ZooKeeperLoad)
 /** A server rolls its log and takes a snapshot at 0.5 to 1 times `snapCount` or the size limit. */
 const countPerRoll = ({ snapCount, recordBytes }: Files): number =>
   0.75 * Math.min(snapCount, LOG_SIZE_LIMIT / recordBytes);
+
+const bytesPerRoll = (files: Files): number => countPerRoll(files) * files.recordBytes;
+
+/** The peak can last for hours, but no day has more writes than the daily average allows. */
+const writtenIn = (hours: number, { writes, averageWrites }: ZooKeeperLoad): number =>
+  3600 * Math.min(writes * hours, averageWrites * 24 * Math.ceil(hours / 24));
 
 /** Returns the bytes that one write puts on the disk: its record, and its share of a snapshot. */
 export const diskBytesPerWrite = (files: Files): number =>
@@ -48,29 +57,36 @@ export const diskBytesPerWrite = (files: Files): number =>
  */
 export function estimateDisk(
   { preAllocBytes, snapshotsKept, purgeIntervalHours, dedicatedLogDevice }: EnsembleInput,
-  { writes, averageWrites, burstWrites }: ZooKeeperLoad,
+  load: ZooKeeperLoad,
   files: Files,
 ) {
-  const perRoll = countPerRoll(files);
-  // The peak can last for hours, but no day has more writes than the daily average allows.
-  const writtenIn = (hours: number): number =>
-    3600 * Math.min(writes * hours, averageWrites * 24 * Math.ceil(hours / 24));
-  const spaceFor = (hours: number) => {
-    const rolls = snapshotsKept + 1 + (writtenIn(hours) + burstWrites) / perRoll;
+  // One mean size would hide a restart's large writes among another application's small ones.
+  const writers = load.parts
+    ?.filter(({ writes, burstWrites }) => writes + burstWrites > 0)
+    .map((part) => ({ ...files, ...part, recordBytes: recordBytesOf(part) })) ?? [
+    { ...files, ...load },
+  ];
+  const spaceFor = (hours: number, keptLogBytes = bytesPerRoll(files)) => {
+    const countWrites = (writer: ZooKeeperLoad) => writtenIn(hours, writer) + writer.burstWrites;
+    const kept = snapshotsKept + 1;
+    const rolls = kept + sumOf(writers, (writer) => countWrites(writer) / countPerRoll(writer));
+    const written = sumOf(writers, (writer) => countWrites(writer) * writer.recordBytes);
     // A finished log's preallocated remainder is never written, and takes no space.
-    const logs = rolls * perRoll * files.recordBytes + preAllocBytes;
+    const logs = kept * keptLogBytes + written + preAllocBytes;
     const snapshots = rolls * files.snapshotBytes;
     const used = logs + snapshots;
     return { logs, used, total: dedicatedLogDevice ? 2 * Math.max(logs, snapshots) : used };
   };
   const unpurged = spaceFor(purgeIntervalHours + UNNOTICED_HOURS - 1);
+  // While the other applications are idle, the retained logs fill with the largest records.
+  const withLargestLogs = spaceFor(purgeIntervalHours, Math.max(0, ...writers.map(bytesPerRoll)));
   return {
-    logBytesPerDay: writtenIn(24) * files.recordBytes,
+    logBytesPerDay: sumOf(writers, (writer) => writtenIn(24, writer) * writer.recordBytes),
     /** What the files take, normally and after a day without purging. */
     used: spaceFor(purgeIntervalHours).used,
     unpurged: unpurged.used,
     needed: spaceFor(purgeIntervalHours).total,
-    recommended: MARGIN * unpurged.total,
+    recommended: Math.max(MARGIN * unpurged.total, withLargestLogs.total),
     /** The transaction logs' share of the space, for a separate volume. */
     logShare: unpurged.logs / unpurged.used,
   };

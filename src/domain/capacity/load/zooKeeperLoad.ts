@@ -65,6 +65,8 @@ export interface ZooKeeperLoad {
    */
   readonly stormReads: number;
   readonly stormBytes: number;
+  /** For a combined load, the loads that it consists of. */
+  readonly parts?: readonly ZooKeeperLoad[];
 }
 
 export const NO_LOAD: ZooKeeperLoad = {
@@ -157,6 +159,7 @@ export function combineLoads(a: ZooKeeperLoad, b: ZooKeeperLoad): ZooKeeperLoad 
     distinctAcls: a.distinctAcls + b.distinctAcls,
     stormReads,
     stormBytes,
+    parts: [a, b].flatMap((load) => load.parts ?? load),
   };
 }
 

@@ -97,3 +97,15 @@ it('a combined plan satisfies the plan of each of its applications', () => {
   });
   fc.assert(property, { numRuns: effort(10, 300) });
 });
+
+it.each([20, 600])(
+  'many small writes don’t shrink the disk for a restart of %i large Solr collections',
+  (collections) => {
+    const uses = { solr: { nodes: 6, collections, shards: 6, replicas: 60 } };
+    const { load, sizing } = factsOf(inputOf({ uses })).computed;
+    const ownLoad = { sessions: 10, writesPerSecond: 100 };
+    const { disk } = factsOf(inputOf({ uses, ownLoad })).computed.sizing;
+    expect(disk.used).toBeGreaterThan(load.burstWrites * load.dataBytes);
+    expect(disk.recommended).toBeGreaterThanOrEqual(sizing.disk.needed);
+  },
+);
