@@ -94,6 +94,8 @@ const MAX_LINE_LENGTH = 16_384;
 const MAX_PROGRAMS = 50;
 const LAST_LINES = 2;
 const MAX_STARTS = 100;
+/** Assumed: the longest that a synced follower takes to start its request processors. */
+const ABOUT_TO_SERVE_MS = 5_000;
 const BINARY_SAMPLE = 1_024;
 
 /** Reads a log piece by piece, in linear time and constant memory. */
@@ -174,6 +176,7 @@ class ProgramScanner {
   private myid: string | undefined;
   private entry: Entry | undefined;
   private before: RawLine | undefined;
+  private ready: RawLine | undefined;
   private current: RawLine = { line: 0, text: '' };
 
   constructor(private readonly now: number) {}
@@ -244,10 +247,13 @@ class ProgramScanner {
   private endEntry(): void {
     const { entry, found } = this;
     if (!entry) return;
+    const markers: LogMarker[] = [];
     for (const phrase of found.keys()) {
       for (const { meaning } of this.table.patterns[phrase] ?? [])
-        if (typeof meaning === 'string') this.mark(meaning, entry);
+        if (typeof meaning === 'string') markers.push(meaning);
     }
+    if (markers.includes('refused') && this.isAboutToServe(entry)) return found.clear();
+    for (const marker of markers) this.mark(marker, entry);
     const best = this.findBestPattern();
     const message = typeof best?.meaning === 'object' ? refine(best.meaning, entry) : undefined;
     if (message) {
@@ -257,6 +263,13 @@ class ProgramScanner {
     }
     if (message?.kind !== 'noise') this.before = entry;
     if (found.size > 0) found.clear();
+  }
+
+  /** ZooKeeper 3.5 refuses clients for a moment after its last line about becoming ready. */
+  private isAboutToServe(entry: Entry): boolean {
+    const { ready, markers } = this;
+    if (!ready || ready.line < Math.max(markers.stopped ?? 0, markers.start ?? 0)) return false;
+    return (this.timeOf(entry) ?? Infinity) - (this.timeOf(ready) ?? 0) < ABOUT_TO_SERVE_MS;
   }
 
   private mark(marker: LogMarker, entry: Entry): void {
@@ -270,6 +283,7 @@ class ProgramScanner {
       this.myid = undefined;
     }
     if (marker === 'server') this.myid ??= /\[myid[:=](\d{1,19})\]/.exec(entry.text)?.[1];
+    if (marker === 'ready') this.ready = entry;
     markers[marker] = entry.line;
   }
 

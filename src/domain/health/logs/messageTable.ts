@@ -59,6 +59,8 @@ const MARKERS = {
   stopped: `New election. My id | Notification time | Peer state changed: looking
     PeerState set to LOOKING | ZooKeeperServer not running | Severe unrecoverable error
     exiting abnormally | Exiting JVM with code | Starting zookeeper ... FAILED TO START`,
+  /** A server turns a client away. */
+  refused: 'ZooKeeperServer not running',
   server: 'QuorumPeer | QuorumCnxManager | ServerCnxn | ZooKeeperServer@ | zookeeper.server.',
   /** A log without any of these is not about ZooKeeper. */
   topic: 'zookeeper | myid | QuorumPeer | ServerCnxn | ClientCnxn | curator | kazoo | znode',

@@ -158,3 +158,21 @@ describe('a ZooKeeper 3.4 follower, which doesn’t log that it serves', () => {
     expect(rulesOf(timeout, SNAPSHOT)).toEqual(['sync-failing']);
   });
 });
+
+describe('a follower that refuses a client after its sync', () => {
+  const SYNCED = [start(70), '60 INFO Learner received UPTODATE message'];
+  const refusal = (ago: number): string =>
+    `${ago} WARN Exception causing close of session 0x0: ZooKeeperServer not running`;
+
+  it.each([
+    ['is only starting if it does so at once', times(9, refusal(60)), []],
+    ['is not serving if it keeps doing so', [refusal(60), refusal(40)], ['warning quorum-lost']],
+    [
+      'is not serving if an election came between',
+      ['60 INFO New election. My id = 1', refusal(60)],
+      ['warning quorum-lost'],
+    ],
+  ])('%s', (_, entries, expected) => {
+    expect(problems(reportLogs([scan(serverLog(...SYNCED, ...entries))]))).toEqual(expected);
+  });
+});
