@@ -22,7 +22,7 @@ export function RunsOut({ rows, horizon, note }: ReportRunsOut) {
   return (
     <section class="runs-out">
       <h2>
-        {title} <span class="note">{l10n.t('estimated, as a multiple of this load')}</span>
+        {title} <span class="note">{l10n.t('estimated multiples of this load')}</span>
       </h2>
       <table aria-label={title}>
         <tbody>

@@ -225,11 +225,9 @@ function sizeCores(
     const shown = short(Math.max(0.1, busy), busy < 1 ? 1 : 2);
     const use =
       forRestart > forPeak
-        ? l10n.t('{0} busy when all clients restart in {1}', shown, formatLongTime(burstSeconds, 2))
+        ? l10n.t('{0} busy in a {1} client restart', shown, formatLongTime(burstSeconds, 2))
         : l10n.t('{0} busy at the peak', shown);
-    return input.cores > 0
-      ? use
-      : l10n.t('{0}, plus room for spikes and {1} for the JVM', use, forJvm);
+    return input.cores > 0 ? use : l10n.t('{0}, plus headroom and {1} for the JVM', use, forJvm);
   };
   return {
     ...toSize(input.cores, { needed: usage.cpu, recommended, isRaised, reason: explain() }),

@@ -68,7 +68,7 @@ export function describeRunsOut({
   const note = sentences(
     near.some(({ isForRestart }) => isForRestart)
       ? l10n.t(
-          'These limits allow {0} for all clients to restart.',
+          'Allows {0} for client restarts.',
           formatLongTime(targetRestartSeconds(input.ensemble)),
         )
       : undefined,
@@ -108,7 +108,7 @@ function describeSettings(settings: readonly SettingHeadroom[]): string {
   const each = settings.map((setting) =>
     l10n.t('{0} before {1}×', nameSetting(setting), formatFactor(setting.factor)),
   );
-  return l10n.t('To reach these, raise {0}.', commaList(each));
+  return l10n.t('Raise {0}.', commaList(each));
 }
 
 /**

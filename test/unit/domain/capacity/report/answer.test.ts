@@ -40,9 +40,9 @@ describe('the answer of a plan', () => {
 
   it('says that the limits allow a slower restart than the CPU tile shows', () => {
     const uses = { solr: { nodes: 60, collections: 1500, shards: 4, replicas: 3 } };
-    expect(report({ uses }).runsOut?.note).toContain('allow 10 min for all clients to restart');
+    expect(report({ uses }).runsOut?.note).toContain('Allows 10 min for client restarts');
     const ensemble = { restartGoalSeconds: 180 };
-    expect(report({ uses, ensemble }).runsOut?.note).toContain('allow 3 min');
+    expect(report({ uses, ensemble }).runsOut?.note).toContain('Allows 3 min');
   });
 
   it('mentions a distant setting only in the footnote', () => {
