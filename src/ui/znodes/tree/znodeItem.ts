@@ -15,7 +15,7 @@ const LABEL_LENGTH = 200;
 export interface ZnodeRow extends RowFacts, BranchState {
   /** Whether it is drawn without an arrow while it has no stat. */
   readonly isPresumedLeaf: boolean;
-  /** Whether the server denies its stat, so that nobody can tell whether it has children. */
+  /** Whether the server denies its stat, which hides its child count. */
   readonly isDenied: boolean;
   /** Whether the connection currently allows writes. */
   readonly isWritable: boolean;
