@@ -31,7 +31,7 @@ export interface ServerShare {
 /** How the loaded keys are distributed over the servers, or the hash space if there are no keys. */
 export interface Distribution extends Pick<
   KeySummary,
-  'drawn' | 'peak' | 'hasFailed' | 'mismatch'
+  'drawn' | 'peak' | 'hasFailed' | 'mismatch' | 'fullestPartition'
 > {
   /** Sorted by current load, highest first, so a what-if doesn't reorder the servers. */
   readonly all: readonly ServerShare[];
@@ -107,6 +107,7 @@ export function computeDistribution(
     peak: loadedKeys?.peak,
     hasFailed: keys?.hasFailed,
     mismatch: keys?.mismatch,
+    fullestPartition: keys?.fullestPartition,
     hotKeys: loadedKeys?.hotKeys ?? [],
   };
 }

@@ -53,7 +53,16 @@ export function KeyTable({ summary }: { readonly summary: KeySummary }) {
       kind: 'number',
       cell: ({ requests }) => formatCount(requests),
     },
-    { title: l10n.t('Owner'), cell: ({ owner, answer }) => answer || nameOf(owner) },
+    summary.fullestPartition !== undefined && {
+      title: l10n.t('Partition'),
+      kind: 'number',
+      cell: ({ partition }) => partition,
+    },
+    {
+      title: l10n.t('Owner'),
+      cell: ({ owner, answer, partition }) =>
+        owner < 0 && partition !== undefined ? l10n.t('no leader') : answer || nameOf(owner),
+    },
     after !== undefined && {
       title: l10n.t('Moves to'),
       cell: ({ movesTo }) => movesTo !== undefined && `→ ${nameOf(movesTo)}`,

@@ -1,8 +1,11 @@
 import * as l10n from '../../base/l10n';
+import { sentences } from '../../domain/common/joinText';
 import { formatCount } from '../../domain/common/numbers';
 import { fairShares } from '../../domain/rings/placement/balance';
 import { describeBalanceFix, findBalanceFix } from '../../domain/rings/placement/balanceFix';
+import { sharePercent } from '../../domain/rings/placement/loadLevel';
 import { nameAt } from '../../domain/rings/placement/members';
+import { describeFullest, PartitionTally } from '../../domain/rings/placement/partitions';
 import type { Placement } from '../../domain/rings/placement/placement';
 import {
   describeHotKeys,
@@ -16,16 +19,20 @@ import {
 import { printError } from '../shared/output';
 import { type KeyEncoding, toByteString } from './keys';
 
-/** Counts keys as they are read, and then names the hot keys or else the setting that helps. */
+/** Counts keys as they are read, and then names the fullest partition, and the hot keys or else the setting that helps. */
 export class LoadAdvisor {
   private readonly tally = new KeyTally();
   /** One counted key for each hashed part. Built only when the tally is full. */
   private standIns: Map<string, string> | undefined;
+  private readonly partitions: PartitionTally | undefined;
 
-  constructor(private readonly placement: Placement) {}
+  constructor(private readonly placement: Placement) {
+    this.partitions = PartitionTally.of(placement);
+  }
 
   add(key: Uint8Array, count: number): void {
     this.tally.add(this.findStandIn(key) ?? toByteString(key), count);
+    this.partitions?.add(key, count);
   }
 
   /** Unique query strings fill the tally, but later requests must still count for their path. */
@@ -74,9 +81,22 @@ export class LoadAdvisor {
     }));
     const fix = isComplete ? findBalanceFix(placement, traffic) : undefined;
     const lines = [...describeHotKeys(named), ...(fix ? [describeBalanceFix(fix)] : [])];
+    const fullestPartition = this.partitions?.findFullest();
+    if (fullestPartition) {
+      const figure = sharePercent(fullestPartition.share);
+      const share = this.tally.hasRepeats
+        ? l10n.t('{0} of the requests', figure)
+        : l10n.t('{0} of the keys', figure);
+      const { lead, excess } = describeFullest(fullestPartition, share);
+      lines.unshift(sentences(l10n.t('{0}.', lead), excess));
+    }
     return {
       counted: this.tally.hasRepeats ? 'requests' : 'keys',
-      fields: { ...(requests > 0 && { hotKeys }), fix: fix && { ...fix, whatIf: undefined } },
+      fields: {
+        fullestPartition,
+        ...(requests > 0 && { hotKeys }),
+        fix: fix && { ...fix, whatIf: undefined },
+      },
       text: lines.length > 0 ? `\n${lines.join('\n')}\n` : '',
     };
   }

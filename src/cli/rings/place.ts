@@ -1,6 +1,7 @@
 import * as l10n from '../../base/l10n';
 import { describeRefusedKey } from '../../domain/rings/placement/keyKinds';
 import { nameIn } from '../../domain/rings/placement/members';
+import { partitionOf } from '../../domain/rings/placement/partitions';
 import type { Placement } from '../../domain/rings/placement/placement';
 import type { Explanation } from '../../domain/rings/placement/types';
 import { type RingState, withLogCondition } from '../../domain/rings/ringState';
@@ -23,7 +24,7 @@ import { readRingFileKeys } from './sources';
 export const command = defineCommand({
   summary: l10n.t('Print the server of each key'),
   description: l10n.t(
-    'Prints key<TAB>server. Without keys, reads one per line from standard input.',
+    'Prints key<TAB>server, and <TAB>partition for a topic. Without keys, reads one per line from standard input.',
   ),
   usage: PLACEMENT_USAGE,
   arguments: [KEY_ARGUMENT],
@@ -64,8 +65,8 @@ export const command = defineCommand({
 });
 
 /**
- * Prints each key followed by a tab and its owner. With `json`, prints one object per line that
- * also includes the address and the ring's state.
+ * Prints each key with its owner and any partition, separated by tabs. With `json`, prints one
+ * object per line that also includes the address and the ring's state.
  */
 async function placeKeys(
   placement: Placement,
@@ -95,6 +96,11 @@ async function placeKeys(
           return out.append(Buffer.from(`${JSON.stringify(row)}\n`));
         }
         out.append(line);
+        const partition = placement.assignment && partitionOf(placement, key);
+        if (partition !== undefined) {
+          const leader = placement.ownerOf(key) < 0 ? '(no leader)' : placement.answerOf(key);
+          return out.append(Buffer.from(`\t${leader}\tpartition ${partition}\n`));
+        }
         const ending = endings[placement.ownerOf(key)];
         // If the key has no owning server, print its partition or shard instead.
         out.append(ending ?? Buffer.from(`\t${placement.answerOf(key)}\n`));
@@ -119,7 +125,11 @@ async function explainKey(
   if (!placement.accepts(bytes)) throw new UsageError(describeRefusedKey(placement));
   const explanation = placement.explain(bytes);
   const text = json
-    ? JSON.stringify({ ...explanation, ...ringStateJson(state) })
+    ? JSON.stringify({
+        ...explanation,
+        partition: partitionOf(placement, bytes),
+        ...ringStateJson(state),
+      })
     : formatExplanation(explanation, placement, state).join('\n');
   await write(`${text}\n`);
 }
@@ -141,7 +151,7 @@ function formatExplanation(
     ['hash', `${hashName} ${hashHex}`],
     ['point', pointHex],
     ['virtual node', virtualNode],
-    ['cell', cell],
+    [preset.assignment === 'partitions' ? 'partition' : 'cell', cell],
     ['owner', explanation.answer],
     ['state', `${state.kind}\t${state.reason}`],
     ['address', address === explanation.answer ? undefined : address],

@@ -2,6 +2,7 @@
 
 import type { ServerMovement } from '../../domain/rings/placement/movement';
 import type { ExplainedMovement } from '../../domain/rings/placement/movementCauses';
+import { partitionOf } from '../../domain/rings/placement/partitions';
 import type { Placement } from '../../domain/rings/placement/placement';
 import type { RingState } from '../../domain/rings/ringState';
 
@@ -26,7 +27,8 @@ export const ringHeadJson = ({ preset, options }: Placement, state: RingState | 
 /** Says where a key goes. Without an owning server, `answer` is its partition or hash. */
 export function ownerJson(placement: Placement, state: RingState, text: string, key: Uint8Array) {
   const { address } = placement.servers[placement.ownerOf(key)] ?? {};
-  return { key: text, answer: placement.answerOf(key), address, state: state.kind };
+  const partition = partitionOf(placement, key);
+  return { key: text, answer: placement.answerOf(key), address, partition, state: state.kind };
 }
 
 /** Lists the warnings that a change itself brings about. */

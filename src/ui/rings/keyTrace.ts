@@ -4,6 +4,7 @@ import type { ShardDetails } from '../../domain/rings/discovery/parse';
 import { tryMorePartitions } from '../../domain/rings/placement/addedPartitions';
 import { findKeyPosition } from '../../domain/rings/placement/keyPosition';
 import { findNeighborhood } from '../../domain/rings/placement/neighborhood';
+import { partitionOf } from '../../domain/rings/placement/partitions';
 import type { Explanation, KeyKind } from '../../domain/rings/placement/types';
 import type { WhatIf } from '../../domain/rings/placement/whatIf';
 import { displayName } from '../../domain/znodes/displayName';
@@ -88,7 +89,7 @@ function traceKey(key: string, input: KeyInput, result: RingResult): RingTypedKe
   const replicas = count > 1 ? placement.fallbacks(bytes, count - 1, distinctZones) : [];
   const { owner } = why;
   const place = findKeyPosition(bytes, now);
-  const partition = placement.assignment?.partitions ? later.cell : undefined;
+  const partition = partitionOf(placement, bytes);
   const more = partition !== undefined && tryMorePartitions(placement.assignment, input.whatIf);
   const unowned = partition === undefined ? displayName(why.answer) : l10n.t('no leader');
   const answer = servers[owner]?.label ?? why.unplaced ?? (unowned || l10n.t('nobody'));

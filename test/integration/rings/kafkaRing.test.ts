@@ -4,13 +4,17 @@
  */
 
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { computeDistribution } from '../../../media/rings/distribution';
+import { writeHeadline } from '../../../media/rings/headline';
+import { KeyPlacer } from '../../../media/rings/keyPlacer';
+import { pickStory } from '../../../media/rings/story';
 import { silentLogger } from '../../../src/base/logger';
 import { Random } from '../../../src/base/random';
 import { MAX_PARTITIONS } from '../../../src/domain/rings/discovery/kafkaRing';
 import { tryMorePartitions } from '../../../src/domain/rings/placement/addedPartitions';
 import { EMPTY_WHAT_IF } from '../../../src/domain/rings/placement/whatIf';
 import { readRingFile, writeRingFile } from '../../../src/domain/rings/ringFile';
-import type { RingKeys, RingSnapshot, ToRingPage } from '../../../src/protocol/ring';
+import type { RingKeyList, RingKeys, RingSnapshot, ToRingPage } from '../../../src/protocol/ring';
 import { RingController } from '../../../src/ui/rings/controller';
 import { ZnodeFeed } from '../../../src/ui/rings/znodeFeed';
 import { createNodeClient } from '../../../src/zk/engine/nodeClient';
@@ -20,6 +24,7 @@ import { askLibrdkafka, askPython } from '../../tools/placement/libraries';
 import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, path } from '../engineSupport';
 import { SEED } from './samples';
+import { zkw } from './zkwRing';
 
 afterEach(closeAll);
 
@@ -114,6 +119,7 @@ async function openRing(leaders: readonly number[], chroot = '') {
   return {
     ring,
     client,
+    connectString,
     addPartition,
     snapshot,
     shares: () => snapshot()?.servers.map(({ label, share }) => [label, share]),
@@ -140,6 +146,73 @@ async function judge(client: 'kafka' | 'consistent', leaders: readonly number[])
     return leader < 0 ? undefined : `kafka-${leader}:9092`;
   });
 }
+
+test.each([[[1, 1, 1]], [[1, 2, 3, 1, 2, 3, 1]]])(
+  'names each key’s partition and the fullest one, with the leaders %j',
+  async (leaders) => {
+    const { connectString, snapshot, owners } = await openRing(leaders);
+    const brokers = await judge('kafka', leaders);
+    await eventually(() => expect(owners()).toEqual(brokers));
+    const keys = KEYS.slice(1);
+    const requests = Float64Array.from(keys, () => 1 + random.below(9));
+    const [real = []] = await askPython(keys, [
+      { settings: ['kafka', String(leaders.length)], servers: [] },
+    ]);
+    const partitions = real.map(Number);
+    const records = partitions.flatMap((at, i) => Array<number>(requests[i] ?? 0).fill(at));
+    const sizes = leaders.map((_, at) => records.filter((one) => one === at).length);
+    const partition = sizes.indexOf(Math.max(...sizes));
+    const share = Math.max(...sizes) / records.length;
+    const lead = `Partition ${partition} is the fullest, with `;
+    const excess = `of the requests. That is ${(share * leaders.length).toFixed(2)}× its fair share.`;
+
+    const shown = await vi.waitUntil(snapshot);
+    const placer = new KeyPlacer();
+    placer.setKeys({ keys: { lines: bytes(keys.join('\n')) }, requests } as RingKeyList);
+    const summary = placer.place({
+      placement: shown.placement,
+      after: undefined,
+      servers: shown.servers.length,
+      replicas: 1,
+      distinctZones: false,
+    });
+    const { rows } = placer.rows({ from: 0, count: keys.length, text: '', movedOnly: false });
+    expect(rows.toSorted((a, b) => a.index - b.index).map((row) => row.partition)).toEqual(
+      partitions,
+    );
+    const story = pickStory('load', shown, computeDistribution(shown, summary), undefined);
+
+    const run = async (
+      command: string,
+      lines: readonly (string | Buffer)[],
+      ...flags: string[]
+    ) => {
+      const files = { keys: lines.join('\n') };
+      return (await zkw(command, files, '--znode', connectString + TOPIC, ...flags)).stdout.trim();
+    };
+    expect((await run('place', keys)).split('\n')).toEqual(
+      partitions.map((at, i) => `${String(keys[i])}\tbroker ${leaders[at]}\tpartition ${at}`),
+    );
+    const objects = (await run('place', keys, '--json')).split('\n');
+    expect(objects.map((line): unknown => JSON.parse(line))).toMatchObject(
+      partitions.map((at) => ({ partition: at })),
+    );
+    const counted = keys.map((key, i) => `${requests[i]} ${String(key)}`);
+    expect(JSON.parse(await run('shares', counted, '--json'))).toMatchObject({
+      fullestPartition: { partition, share },
+    });
+    for (const text of [writeHeadline(shown, story).join('. '), await run('shares', counted)]) {
+      expect(text).toContain(lead);
+      expect(text).toContain(excess);
+    }
+  },
+);
+
+test('names the partition of a key without a leader', async () => {
+  const files = { keys: 'abc', assignment: JSON.stringify({ partitions: ['a:1', null] }) };
+  const { stdout } = await zkw('place', files, '--preset', 'kafka-murmur2');
+  expect(stdout).toBe('abc\t(no leader)\tpartition 1\n');
+});
 
 test('previews more partitions as a real producer would use them', async () => {
   const { ring, snapshot, shares, trace } = await openRing([1, 2, 3, 1], '');

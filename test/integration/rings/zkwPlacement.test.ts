@@ -121,7 +121,7 @@ describe('zkw ring place', () => {
     const args = ['ring', 'place', '--preset', 'kafka-murmur2'];
     expect((await zkwWith('foobar\nabc\n', args)).stdout).toBe('foobar\t6\nabc\t3\n');
     const assigned = await zkwWith('foobar\nabc\n', [...args, '--assignment', '@leaders']);
-    expect(assigned.stdout).toBe('foobar\ta:1\nabc\tb:1\n');
+    expect(assigned.stdout).toBe('foobar\ta:1\tpartition 0\nabc\tb:1\tpartition 1\n');
   });
 
   it('prints shard names when shards share an address, and includes the address in JSON', async () => {

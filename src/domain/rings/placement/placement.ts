@@ -342,7 +342,10 @@ function explainKey(placement: Placement, key: Uint8Array): Explanation {
   const sentence = [
     l10n.t('{0} of {1} bytes = 0x{2}', rules.key.name, part.length, hashHex),
     point && l10n.t('point {0} at 0x{1}', point.virtualNode ?? '', point.pointHex),
-    cell !== undefined && l10n.t('cell {0}', cell),
+    cell !== undefined &&
+      (preset.assignment === 'partitions'
+        ? l10n.t('partition {0}', cell)
+        : l10n.t('cell {0}', cell)),
     owner < 0 ? l10n.t('answer {0}', answer) : l10n.t('server {0}', answer),
     names !== '' && l10n.t('next in line {0}', names),
   ];
