@@ -1,5 +1,6 @@
 import { groups } from 'd3';
 import * as l10n from '../../src/base/l10n';
+import { listClients } from '../../src/domain/rings/clientNames';
 import { labelRingState } from '../../src/domain/rings/descriptions';
 import { MAX_REPLICAS } from '../../src/domain/rings/ringFields';
 import { Button } from '../shared/components';
@@ -103,7 +104,10 @@ export function PlacementOptions() {
   );
 }
 
-/** The `<option>` elements of the presets, in their groups. */
+/**
+ * The `<option>` elements of the presets, in their groups. Typing matches only the start of an
+ * option, so each client library has its own.
+ */
 export function PresetOptions() {
   const { snapshot } = useRing();
   return groups(snapshot.presets, ({ group }) => group).map(([group, presets]) => (
@@ -111,6 +115,12 @@ export function PresetOptions() {
       {presets.map(({ id, label }) => (
         <option value={id}>{label}</option>
       ))}
+      {presets
+        .flatMap(({ id }) => listClients(id).map((name) => ({ id, name })))
+        .sort((a, b) => a.name.localeCompare(b.name))
+        .map(({ id, name }) => (
+          <option value={id}>{name}</option>
+        ))}
     </optgroup>
   ));
 }

@@ -1,20 +1,28 @@
 import * as l10n from '../../base/l10n';
+import { listClients } from '../../domain/rings/clientNames';
 import { presets } from '../../domain/rings/placement/presets';
 import { defineCommand, EXIT, JSON_OPTION } from '../shared/command';
 import { write } from '../shared/output';
 
 export const command = defineCommand({
   summary: l10n.t('List the supported programs'),
-  description: l10n.t("Prints each preset's ID, verification and title, tab-separated."),
+  description: l10n.t("Prints each preset's ID, verification, title and clients, tab-separated."),
   arguments: [],
   options: JSON_OPTION,
   examples: { 'zkw ring presets | grep nginx': l10n.t('Find the presets of a program') },
   async run(_, { json }) {
-    const listed = presets.filter(({ policy }) => !policy);
+    const listed = presets
+      .filter(({ policy }) => !policy)
+      .map((preset) => ({ ...preset, clients: listClients(preset.id) }));
     await write(
       json
         ? `${JSON.stringify(listed, null, 2)}\n`
-        : listed.map(({ id, status, title }) => `${id}\t${status}\t${title}\n`).join(''),
+        : listed
+            .map(
+              ({ id, status, title, clients }) =>
+                `${id}\t${status}\t${title}\t${clients.join(', ')}\n`,
+            )
+            .join(''),
     );
     return EXIT.ok;
   },

@@ -360,6 +360,7 @@ describe('zkw ring presets', () => {
   it('lists the IDs that --preset accepts', async () => {
     const { stdout } = await run('ring', 'presets');
     expect(stdout).toMatch(/^twemproxy-ketama\tproved\t/m);
+    expect(stdout).toMatch(/^kafka-murmur2\t.*KafkaJS/m);
     expect(stdout).not.toMatch(/^(random|round-robin|least-request|power-of-two-choices)\t/m);
     const listed = JSON.parse((await run('ring', 'presets', '--json')).stdout) as { id: string }[];
     expect(listed.map(({ id }) => id)).toEqual(stdout.match(/^[^\t]+/gm));

@@ -1,6 +1,7 @@
 import * as l10n from '../../../../base/l10n';
 import { type ChoiceField, type Field, measureOf } from '../../../common/fields/fields';
 import { formatQuantity } from '../../../common/quantity';
+import { listClients } from '../../../rings/clientNames';
 import { DISKS } from '../../inputs/costs';
 import { poolPlacements } from '../../inputs/poolFields';
 import { fieldAt, type FieldPath } from '../../plan/paths';
@@ -58,7 +59,9 @@ export function choiceItems(path: FieldPath, { values }: ChoiceField): Choice[] 
         .filter(({ id, comparisonOnly }) => values.includes(id) && comparisonOnly !== true)
         .map(({ id, title, program, description }) => ({
           label: title,
-          description: program === title ? id : `${program} · ${id}`,
+          description: [...listClients(id), ...(program === title ? [] : [program]), id].join(
+            ' · ',
+          ),
           detail: description,
           value: id,
         }));
