@@ -2,6 +2,7 @@ import * as l10n from '../../base/l10n';
 import { encodeUtf8 } from '../../domain/common/textCoding';
 import type { ShardDetails } from '../../domain/rings/discovery/parse';
 import { tryMorePartitions } from '../../domain/rings/placement/addedPartitions';
+import { sampleKey } from '../../domain/rings/placement/keyKinds';
 import { findKeyPosition } from '../../domain/rings/placement/keyPosition';
 import { findNeighborhood } from '../../domain/rings/placement/neighborhood';
 import { partitionOf } from '../../domain/rings/placement/partitions';
@@ -13,8 +14,11 @@ import type { RingResult } from './compute';
 
 const MAX_KEY_LENGTH = 4_096;
 const SHOWN_KEY = 120;
-/** The number of loaded keys that are tried as the example. */
-const MAX_CANDIDATES = 20;
+/** With this many tries per server, the search all but surely finds a key for any one of them. */
+const TRIES_PER_SERVER = 100;
+/** The search runs in the extension host, so it stops after hashing this many blocks. */
+const MAX_HASHED_BLOCKS = 30_000;
+const BLOCK_BYTES = 64;
 /** The addresses are from the ranges that are reserved for documentation and private use. */
 const EXAMPLE_KEYS: Readonly<Record<KeyKind, readonly string[]>> = {
   text: ['user:42', 'order:1001', 'cart:7', 'item:365', 'page:12', 'photo:88', 'job:5'],
@@ -45,24 +49,50 @@ export function computeKeyTrace(
   return { type: 'keys', version, typed, example };
 }
 
-/**
- * Traces an example key: if possible, one that the what-if moves, or else one that the highlighted
- * server owns.
- */
+/** Traces a key that the headline is about or, if none is found, any key. */
 function traceExample(input: KeyInput, result: RingResult): RingTypedKey | undefined {
-  const { now, after, afterRows } = result;
-  const { loaded = [], example } = input;
-  const stride = Math.ceil(loaded.length / MAX_CANDIDATES);
-  const candidates =
-    loaded.length > 0
-      ? loaded.filter((key, i) => i % stride === 0 && key.length <= MAX_KEY_LENGTH)
-      : EXAMPLE_KEYS[now.keyKind];
-  const fits = (key: Uint8Array) =>
-    after
-      ? (afterRows[after.ownerOf(key)] ?? -1) !== now.ownerOf(key)
-      : now.ownerOf(key) === example?.server;
-  const key = example?.key ?? candidates.find((text) => fits(encodeUtf8(text))) ?? candidates[0];
+  const [first] = listCandidates(input, result);
+  const key = findExample(input, result) ?? first;
   return key === undefined ? undefined : traceKey(key, input, result);
+}
+
+/**
+ * Finds a key that the change moves, preferably from or to a server that it names. Without a change,
+ * finds one that the highlighted server owns.
+ */
+function findExample(input: KeyInput, result: RingResult): string | undefined {
+  const { now, after, afterRows, servers } = result;
+  if (!after && !input.example) return undefined;
+  const namesServers = servers.some(({ change }) => change);
+  const isRendezvous = [now, after].some((it) => it?.lookup.kind === 'rendezvous');
+  const hashesPerKey = isRendezvous ? servers.length : 1;
+  let blocks = 0;
+  let moved: string | undefined;
+  for (const key of listCandidates(input, result)) {
+    const bytes = encodeUtf8(key);
+    const from = now.ownerOf(bytes);
+    if (!after && from === input.example?.server) return key;
+    const to = after ? (afterRows[after.ownerOf(bytes)] ?? -1) : from;
+    if (to !== from) {
+      if (!namesServers || servers[from]?.change || servers[to]?.change) return key;
+      moved ??= key;
+    }
+    blocks += hashesPerKey * Math.ceil(bytes.length / BLOCK_BYTES);
+    if (blocks > MAX_HASHED_BLOCKS) break;
+  }
+  return moved;
+}
+
+/** Lists possible examples, best first. Keys are made up only if none are loaded. */
+function* listCandidates({ loaded = [], example }: KeyInput, { now, servers }: RingResult) {
+  if (example?.key !== undefined) yield example.key;
+  for (const key of loaded) if (key.length <= MAX_KEY_LENGTH) yield key;
+  if (loaded.length > 0) return;
+  yield* EXAMPLE_KEYS[now.keyKind];
+  for (let i = 0; i < TRIES_PER_SERVER * servers.length; i++) {
+    // FNV hashes keep keys together that differ only at the end, so those would miss most servers.
+    yield now.keyKind === 'text' ? `user:${i}:cart` : sampleKey(now.keyKind, i);
+  }
 }
 
 /** Traces a key with the what-if applied. Only `owner` and `answer` refer to the current ring. */

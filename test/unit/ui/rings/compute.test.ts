@@ -259,6 +259,35 @@ describe('key trace', () => {
     expect(example?.owner).toBe(owner);
   });
 
+  describe.each([
+    ['ring', []],
+    ['ring', Array.from({ length: 2_000 }, (_, i) => `own-${i}`)],
+    ['nginx-ip-hash', []],
+    ['rendezvous', []],
+    ['twemproxy-ketama', []],
+  ])('among 50 servers (%s, case %#)', (preset, loaded) => {
+    const members = Array.from({ length: 50 }, (_, i) => memberOf(`10.0.0.${i}:80`));
+    const ring = ringOf(NOTHING, preset, members);
+    const exampleOf = (result: RingResult, server: number, key?: string) =>
+      computeKeyTrace(
+        1,
+        { typed: '', loaded, example: { type: 'exampleKey', key, server } },
+        result,
+      ).example;
+
+    it('finds an example for whichever server the headline names', () => {
+      expect(members.map((_, i) => exampleOf(ring, i)?.owner)).toEqual([...members.keys()]);
+    });
+
+    it('finds an example that moves, even if a hot key stays', () => {
+      const hot = exampleOf(ring, 49)?.key;
+      for (const [i, { address }] of members.slice(0, 3).entries()) {
+        const result = ringOf({ ...NOTHING, drained: [address] }, preset, members);
+        expect(exampleOf(result, 49, hot)?.owner).toBe(i);
+      }
+    });
+  });
+
   it('uses an address as the example if the program hashes client addresses, and refuses other keys', () => {
     const result = ringOf(NOTHING, 'nginx-ip-hash');
     expect(computeKeyTrace(1, { typed: '' }, result).example?.owner).toBeGreaterThanOrEqual(0);
