@@ -3,7 +3,7 @@ import * as l10n from '../../src/base/l10n';
 import type { StripMark, Neighborhood } from '../../src/domain/rings/placement/neighborhood';
 import { useRing } from './context';
 import { spreadLabels } from './labels';
-import { fit, fitName, measureWidth } from './ringTexts';
+import { measureWidth, shrinkName } from './ringTexts';
 
 /** Half of the strip's width, in pixels. */
 const HALF = 8;
@@ -54,13 +54,14 @@ export function Magnifier({ name, neighborhood, radius, dot }: MagnifierProps) {
     width: 2 * half,
     height: Math.max(2, to - from),
   });
+  const title = shrinkName(name, parts, 1.25 * radius);
   const reach = findReach(neighborhood);
   return (
     <g class="magnifier">
       {dot && <path class="beam" d={beamPath(dot, radius)} />}
       <circle class="lens" r={radius} />
-      <text class="title" y={-0.7 * radius}>
-        {fit(name, 1.25 * radius)}
+      <text class="title" y={-0.7 * radius} style={{ '--scale': title.scale }}>
+        {title.text}
       </text>
       {kind === 'points' && <rect class="neutral" {...stretch(top, top + length)} />}
       {reach && (
@@ -75,6 +76,7 @@ export function Magnifier({ name, neighborhood, radius, dot }: MagnifierProps) {
           kind !== 'points' &&
           measureWidth(mark.label) < Math.max(room / 2, room - measureWidth(whole));
         const label = isLabeled ? ` · ${mark.label}` : '';
+        const shown = shrinkName(whole, parts, room - LABEL_WIDTH * measureWidth(label));
         const box =
           mark.until === undefined
             ? stretch(y(mark.at) - 2, y(mark.at) + 2, HALF + 2)
@@ -85,8 +87,14 @@ export function Magnifier({ name, neighborhood, radius, dot }: MagnifierProps) {
             <path class="guide" d={`M${x + HALF + 4},${centerOf(mark)}L${x + INDENT - 4},${row}`} />
             <rect class="point" {...box} rx={2} />
             {/* A point can come or go while its server stays, as when HAProxy's IDs shift. */}
-            <text class="name" data-change={server?.change ?? ''} x={x + INDENT} y={row}>
-              {fitName(whole, parts, room - LABEL_WIDTH * measureWidth(label))}
+            <text
+              class="name"
+              data-change={server?.change ?? ''}
+              x={x + INDENT}
+              y={row}
+              style={{ '--scale': shown.scale }}
+            >
+              {shown.text}
               <tspan class="detail">{label}</tspan>
             </text>
           </g>

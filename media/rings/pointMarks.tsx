@@ -3,9 +3,9 @@ import * as l10n from '../../src/base/l10n';
 import type { RingTypedKey } from '../../src/protocol/ring';
 import type { Distribution } from './distribution';
 import { type MarkedPoint, POINT_SIZE } from './points';
-import { fit, fitName } from './ringTexts';
+import { shrinkName } from './ringTexts';
 
-/** The owner's name is this much larger than the text that `fitName` measures; see picture.css. */
+/** The owner's name is this much larger than the other text, if there is room. */
 const OWNER_SCALE = 1.6;
 /** With more points than this, full-size marks would hide the arcs between them. */
 const MAX_LARGE_POINTS = 24;
@@ -39,15 +39,26 @@ export function drawAnswer(title: string, key: RingTypedKey, parts: Distribution
   const before = parts.byIndex[key.owner];
   const after = parts.byIndex[key.movesTo ?? key.owner];
   if (!after) return null;
+  const heading = shrinkName(title, parts, width);
+  const owner = shrinkName(after.name, parts, width, {
+    largest: OWNER_SCALE,
+    phrase: (name) => `→ ${name}`,
+  });
+  const former =
+    before &&
+    before !== after &&
+    shrinkName(before.name, parts, width, { phrase: (name) => l10n.t('instead of {0}', name) });
   return (
     <g class="key-answer">
-      <text y={-14}>{fit(title, width)}</text>
-      <text class="owner" y={10} style={{ fill: after.color }}>
-        → {fitName(after.name, parts, width / OWNER_SCALE - 14)}
+      <text y={-14} style={{ '--scale': heading.scale }}>
+        {heading.text}
       </text>
-      {before && before !== after && (
-        <text class="detail" y={33}>
-          {l10n.t('instead of {0}', fitName(before.name, parts, width / 2))}
+      <text class="owner" y={10} style={{ fill: after.color, '--scale': owner.scale }}>
+        {owner.text}
+      </text>
+      {former && (
+        <text class="detail" y={33} style={{ '--scale': former.scale }}>
+          {former.text}
         </text>
       )}
     </g>

@@ -30,7 +30,7 @@ const ROOM = { aroundLens: [0.915, LENS + 0.01], insidePoints: [0.85, 0.5] } as 
 const MARGIN = 26;
 const LINE = 18;
 /** Names beside the ring may take this fraction of the width on each side. */
-const MAX_NAME_MARGIN = 0.17;
+const MAX_NAME_MARGIN = 0.19;
 /** Points reach beyond the ring, to this fraction of its radius. Their names begin there. */
 const POINT_EDGE = MIDDLE + POINT_SIZE;
 /** An arc's name goes to the first of these fractions of its length where it fits. */

@@ -16,6 +16,8 @@ const MAX_NAME_WIDTH = 0.75;
 /** Near the frame, names are shortened further, down to this many pixels. */
 const MIN_NAME_WIDTH = 40;
 const KEY_ROW_HEIGHT = 20;
+/** Below this fraction of the small font size, text is too hard to read. */
+const MIN_SCALE = 0.8;
 
 const context = document.createElement('canvas').getContext('2d');
 /** Read once, because reading a style in the middle of drawing forces a recalculation. */
@@ -44,6 +46,21 @@ export function fitName(text: string, { all }: Distribution, width: number): str
   if (fitted === text) return text;
   const names = all.map(({ name }) => name);
   return names.includes(text) ? abbreviateName(text, names, fitted.length) : fitted;
+}
+
+/**
+ * Fits a name into `width` pixels by shrinking it, and cuts it only if that isn't enough.
+ * @param largest the preferred `scale`, which is a multiple of the small font size
+ * @param phrase adds words to the name, which are never cut
+ */
+export function shrinkName(
+  name: string,
+  parts: Distribution,
+  width: number,
+  { largest = 1, phrase = (text: string) => text } = {},
+): { readonly text: string; readonly scale: number } {
+  const text = phrase(fitName(name, parts, width / MIN_SCALE - measureWidth(phrase(''))));
+  return { text, scale: Math.max(MIN_SCALE, Math.min(largest, width / measureWidth(text))) };
 }
 
 /** The ring's radius, and how far the picture extends from its center, in pixels. */
@@ -95,19 +112,31 @@ export function drawNames(
       // A name is centered at the top and the bottom, and soon moves to the side from there.
       const side = clamp((3 * x) / radius, 1);
       const room = (2 * (frame.right - Math.abs(x))) / (1 + Math.abs(side)) - PADDING;
-      const text = fitName(
+      const { text, scale } = shrinkName(
         part.name,
         parts,
         Math.max(MIN_NAME_WIDTH, Math.min(room, MAX_NAME_WIDTH * radius)),
       );
-      const width = measureWidth(text);
-      return { text, width, x: x + (side * width) / 2, y: y + ((y / radius) * LABEL_HEIGHT) / 2 };
+      const width = scale * measureWidth(text);
+      return {
+        text,
+        scale,
+        width,
+        x: x + (side * width) / 2,
+        y: y + ((y / radius) * LABEL_HEIGHT) / 2,
+      };
     });
     const label = labels.find(fits);
     if (!label) return null;
     taken.push(label);
     return (
-      <text class="server-name" data-change={part.server.change ?? ''} x={label.x} y={label.y}>
+      <text
+        class="server-name"
+        data-change={part.server.change ?? ''}
+        x={label.x}
+        y={label.y}
+        style={{ '--scale': label.scale }}
+      >
         {label.text}
       </text>
     );

@@ -6,7 +6,7 @@ import { rowWindow, scrollToRow } from './virtual';
 /** In pixels. Must match the style sheet. */
 const ROW_HEIGHT = 26;
 /** The number of rows that fit without scrolling. */
-export const VISIBLE_ROWS = 10;
+export const VISIBLE_ROWS = 12;
 const HEIGHT = VISIBLE_ROWS * ROW_HEIGHT;
 
 /** Tracks which of `total` rows are in or near the viewport of a `VirtualTable`. */

@@ -32,6 +32,10 @@ const ROW_POSITIONS = `[...document.querySelectorAll('table.servers tbody tr')].
   (row) => row.dataset.address + ' at ' + row.getBoundingClientRect().y,
 )`;
 
+const HIDDEN_HEIGHT = `(({ scrollHeight, clientHeight }) => scrollHeight - clientHeight)(
+  document.querySelector('.server-list .rows'),
+)`;
+
 /** Page script that names the marks under the end of the magnifier's arrow, by geometry alone. */
 const ARROW_TARGETS = `(() => {
   const arrow = document.querySelector('.magnifier .arrow:not(.old)');
@@ -84,8 +88,6 @@ export const rings = (scene: () => Scene) =>
     const unfold = (id: string) => page().locator(`[data-section="${id}"] > summary`).click();
     const events = async (): Promise<string[]> =>
       (await page().locator('.events li').allInnerTexts()).map(normalizeText);
-    const result = async (): Promise<string> =>
-      normalizeText(await page().locator('.result').innerText());
     /** Returns the color of each table row's swatch, by address. */
     const colors = (): Promise<Record<string, string>> =>
       page().locator('body').evaluate(SWATCH_COLORS);
@@ -180,10 +182,10 @@ export const rings = (scene: () => Scene) =>
       const leaving = (await first.getAttribute('data-address')) ?? '';
       await kazoo.delete(`${PROVIDERS}/${provider(leaving.replace(':20880', ''))}`);
       // Enough for the load profile.
-      for (let i = 1; i <= 9; i++) await kazoo.create(`${PROVIDERS}/${provider(`10.0.1.${i}`)}`);
+      for (let i = 1; i <= 10; i++) await kazoo.create(`${PROVIDERS}/${provider(`10.0.1.${i}`)}`);
       await expect
         .poll(() => page().locator('table.servers').getAttribute('aria-rowcount'))
-        .toBe('14');
+        .toBe('15');
       expect((await rows()).slice(0, before.length)).toEqual(before);
       expect(await first.locator('.action').count()).toBe(0);
 
@@ -384,7 +386,7 @@ export const rings = (scene: () => Scene) =>
           'test_key_3',
           servers.filter(({ address }) => address !== owner),
         );
-        await expect.poll(result).toContain(`from ${owner}`);
+        await expect.poll(headline).toContain('including test_key_3');
       });
     }
 
@@ -405,6 +407,30 @@ export const rings = (scene: () => Scene) =>
       const shifted = page().locator('.magnifier .removed .name', { hasText: 'c4' }).first();
       expect(await shifted.getAttribute('data-change')).toBe('');
     });
+
+    longIt(
+      'shows twelve servers at once, and shrinks the answer instead of cutting it',
+      async () => {
+        const servers = Array.from({ length: 12 }, (_, i) => ({ address: `192.168.0.${101 + i}` }));
+        const ring = {
+          members: { servers },
+          preset: 'ring',
+          options: { points: 1 },
+          keys: { pattern: 'user:{1..60}' },
+        };
+        await writeFile(file('twelve.zkring.json'), JSON.stringify(ring));
+        await workbench.openFile('twelve.zkring.json');
+        await expect.poll(headline).toContain('of 60 keys');
+        const [top = ''] = (await headline()).split(' ');
+        const answer = (line: string) => page().locator(`.key-answer ${line}`).textContent();
+        await expect.poll(() => answer('.owner')).toBe(`→ ${top}`);
+        expect(await page().locator('#server-filter, .profile').count()).toBe(0);
+        expect(await page().locator('body').evaluate(HIDDEN_HEIGHT)).toBe(0);
+        await tryWithout(top).click();
+        await expect.poll(() => answer('.detail')).toBe(`instead of ${top}`);
+        expect(await page().locator('.result').innerText()).toMatch(/^Modulo hashing [^.]+\.$/);
+      },
+    );
 
     longIt("colors a key's owner in a large pool, and scrolls to its row", async () => {
       const servers = Array.from({ length: 200 }, (_, i) => ({ address: `10.0.0.${i}:80` }));

@@ -228,7 +228,7 @@ export const ringControls = (scene: () => Scene) =>
       await expect.poll(chips).toContain('without zone zone-c');
       await expect
         .poll(() => texts('.result'))
-        .toEqual([expect.stringMatching(/^What moves: .*\d%/)]);
+        .toEqual([expect.stringMatching(/Modulo hashing would move \d+%/)]);
       await enter('.chips li button');
       await expect.poll(async () => (await chips()).length).toBe(4);
       await toggle('strategies');

@@ -96,29 +96,31 @@ export function explainMovement(before: Placement, after: Placement): Movement &
   };
 }
 
-/**
- * The sentence for a movement: `20% of the hash space moves: 11% from …, and 9% between …`.
- * @param shownTotal leaves out the total, because the reader already sees it for the hash space or
- * for loaded keys
- */
-export function describeMovement(
-  { unknown, moved, error, causes }: ExplainedMovement,
-  shownTotal?: 'space' | 'keys',
-): string {
+/** The sentence for a movement: `20% of the hash space moves: 11% from …, and 9% between …`. */
+export function describeMovement({ unknown, moved, error, causes }: ExplainedMovement): string {
   if (unknown !== undefined) return unknown;
   const texts = causes.map(({ text }) => text);
   const last = texts.pop();
   if (last === undefined) return l10n.t('Nothing moves.');
   const parts = texts.length > 0 ? l10n.t('{0}, and {1}', commaList(texts), last) : last;
-  // A single cause starts with "all", which must not be read as all keys.
-  if (shownTotal && causes.length === 1) return l10n.t('Of the keys that move: {0}.', parts);
-  if (shownTotal === 'keys') return l10n.t('What moves, as shares of the hash space: {0}.', parts);
-  if (shownTotal) return l10n.t('What moves: {0}.', parts);
   return l10n.t(
     '{0} of the hash space moves: {1}.',
     error > 0 ? `${sharePercent(moved)} ± ${sharePercent(error)}` : sharePercent(moved),
     parts,
   );
+}
+
+/**
+ * Explains the moves that no join, departure or weight calls for, which a table of the servers' shares
+ * can't show. Returns '' if there are none.
+ */
+export function describeSideEffect({ causes }: ExplainedMovement): string {
+  const cause = causes.find(({ kind }) => kind === 'others');
+  if (!cause) return '';
+  // A single cause starts with "all", which must not be read as all keys.
+  return causes.length === 1
+    ? l10n.t('Of the keys that move: {0}.', cause.text)
+    : l10n.t('Of the hash space, this moves {0}.', cause.text);
 }
 
 /** The comparison with modulo hashing, or '' if there is none. */

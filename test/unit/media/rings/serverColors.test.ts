@@ -50,3 +50,11 @@ it.each(['dark', 'light', 'highContrast', 'highContrastLight'] as const)(
     expect(sky - blue).toBeGreaterThan(18);
   },
 );
+
+it('leaves gray to the keys that did not move', () => {
+  const colors = manifest.contributes.colors
+    .filter(({ id }) => id.includes('ringServer'))
+    .flatMap(({ defaults }) => Object.values(defaults));
+  expect(colors).toHaveLength(32);
+  expect(colors.filter((color) => Math.hypot(lab(color).a, lab(color).b) < 25)).toEqual([]);
+});

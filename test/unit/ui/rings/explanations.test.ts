@@ -10,6 +10,7 @@ import { computeMovement } from '../../../../src/domain/rings/placement/movement
 import {
   describeModulo,
   describeMovement,
+  describeSideEffect,
   explainMovement,
 } from '../../../../src/domain/rings/placement/movementCauses';
 import type { Neighborhood, StripMark } from '../../../../src/domain/rings/placement/neighborhood';
@@ -290,10 +291,19 @@ describe('the words for a what-if', () => {
     }
   });
 
-  it('leave the total to a headline about loaded keys', () => {
-    expect(describeMovement(removeFirst('nginx-consistent'), 'keys')).not.toContain('%');
-    expect(describeMovement(removeFirst('nginx-hash'), 'keys')).toMatch(
-      /^What moves, as shares of the hash space: \d+% from/,
+  it('add nothing to the table if servers only join and leave', () => {
+    const before = place('ring', weighted.slice(0, 3));
+    for (const servers of [weighted, weighted.slice(0, 2), weighted.slice(1)])
+      expect(describeSideEffect(explainMovement(before, place('ring', servers)))).toBe('');
+  });
+
+  it('add to the table only what moves between the other servers', () => {
+    expect(describeSideEffect(removeFirst('nginx-hash'))).toMatch(
+      /^Of the hash space, this moves \d+% between the others, because modulo [^%]+$/,
+    );
+    const switched = explainMovement(place('ring', weighted), place('nginx-hash', weighted));
+    expect(describeSideEffect(switched)).toBe(
+      'Of the keys that move: all between servers, because the placement changes.',
     );
   });
 
@@ -315,9 +325,6 @@ describe('the words for a what-if', () => {
     const movement = removeFirst('nginx-consistent');
     expect(describeMovement(movement)).toMatch(
       /^\d+% of the hash space moves: all from 10\.0\.2\.10:6379\.$/,
-    );
-    expect(describeMovement(movement, 'space')).toBe(
-      'Of the keys that move: all from 10.0.2.10:6379.',
     );
     expect(describeModulo(movement)).toBe('Modulo hashing would move 75% of the hash space.');
     expect(describeModulo(removeFirst('nginx-hash'))).toBe('');
