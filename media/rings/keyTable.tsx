@@ -55,7 +55,6 @@ export function KeyTable({ summary }: { readonly summary: KeySummary }) {
     },
     summary.fullestPartition !== undefined && {
       title: l10n.t('Partition'),
-      kind: 'number',
       cell: ({ partition }) => partition,
     },
     {

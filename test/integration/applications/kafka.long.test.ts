@@ -210,7 +210,10 @@ describe('Kafka', { timeout: SCENARIO_MS }, () => {
           .split('\n')
           .map((line): unknown => JSON.parse(line)),
       ).toMatchObject(
-        partitions.map((partition) => ({ address: kafka.address(leaders[partition] ?? -1) })),
+        partitions.map((partition) => ({
+          partition,
+          address: kafka.address(leaders[partition] ?? -1),
+        })),
       );
       return partitions;
     };

@@ -9,7 +9,7 @@ import { TOOLS } from '../../../src/services/assistant/tools';
 import { zkwInProcess } from '../zkwProcess';
 
 interface Answer {
-  readonly owners: { key: string; answer: string }[];
+  readonly owners: { key: string; answer: string; partition?: number }[];
   readonly movement: { warnings: string[]; moved: number; needless?: { cure: string } };
 }
 
@@ -53,7 +53,11 @@ it.each(presets.filter(({ policy }) => !policy))(
     ]) {
       const { owners } = await ask({ preset, keys, ...files });
       const { stdout } = await ring(['place', '--preset', preset, ...keys], files);
-      expect(owners.map(({ key, answer }) => `${key}\t${answer}\n`).join('')).toBe(stdout);
+      const hasLeaders = assignment === 'partitions' && 'assignment' in files;
+      const lines = owners.map(({ key, answer, partition }) =>
+        hasLeaders ? `${key}\t${answer}\tpartition ${partition}\n` : `${key}\t${answer}\n`,
+      );
+      expect(lines.join('')).toBe(stdout);
       expect(owners.filter(({ answer }) => answer !== '')).toHaveLength(keys.length);
     }
   },

@@ -180,6 +180,9 @@ test.each([[[1, 1, 1]], [[1, 2, 3, 1, 2, 3, 1]]])(
     expect(rows.toSorted((a, b) => a.index - b.index).map((row) => row.partition)).toEqual(
       partitions,
     );
+    expect(summary.fullestPartition?.sample).toBe(
+      rows.find((row) => row.partition === partition)?.text,
+    );
     const story = pickStory('load', shown, computeDistribution(shown, summary), undefined);
 
     const run = async (

@@ -139,9 +139,12 @@ export const ringControls = (scene: () => Scene) =>
     });
 
     it('selects a placement preset and its options', async () => {
-      await choose('#preset', 'pylibmc ketama_weighted');
+      await focus('#preset');
+      await type('pylibmc ketama_w');
       await page().locator('.basis', { hasText: 'libmemcached' }).waitFor({ state: 'attached' });
-      expect(await page().locator('#preset').inputValue()).toBe('libmemcached-ketama-weighted');
+      await expect
+        .poll(() => page().locator('#preset').inputValue())
+        .toBe('libmemcached-ketama-weighted');
       await page().locator('#preset').selectOption('nginx-ip-hash');
       await page().locator('#key').fill('user:42');
       await page().locator('.key label', { hasText: 'Client address' }).waitFor();
