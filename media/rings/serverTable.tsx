@@ -7,6 +7,7 @@ import { Bar, Button, type TableColumn } from '../shared/components';
 import { openSections } from '../shared/host';
 import { useRing, useWhatIf } from './context';
 import { type Distribution, LEVEL_MARKS, type ServerShare } from './distribution';
+import { findUsableRates } from './headroom';
 import { type ServerRow, useHeldRows } from './heldRows';
 import { abbreviateName } from './labels';
 import { createServerColumns, type ServerColumn } from './serverColumns';
@@ -87,7 +88,7 @@ export function ServerTable() {
   };
   const shown = data.filter(({ isExtra }) => showsAll || !isExtra);
   // The capacity column is about twice as wide as the others.
-  const hasBar = shown.length + (snapshot.choices.rates ? 1 : 0) <= MAX_COLUMNS_BESIDE_BAR;
+  const hasBar = shown.length + (findUsableRates(ring) ? 1 : 0) <= MAX_COLUMNS_BESIDE_BAR;
   const columns: TableColumn<ServerShare>[] = [
     sortable(name),
     ...(hasBar ? [bar] : []),

@@ -9,6 +9,7 @@ import { plans } from './capacity/plan';
 import { localResize } from './operations/rollout';
 import { rings } from './rings/ring';
 import { ringControls } from './rings/ringControls';
+import { ringHeadroom } from './rings/ringHeadroom';
 import { ringKeys } from './rings/ringKeys';
 import { cleanUpAfterFailures } from './support/failures';
 import { connect, local, openScene, type Scene } from './support/scene';
@@ -70,6 +71,7 @@ describe('the development build on the newest VS Code', () => {
 
   rings(() => scene);
   ringKeys(() => scene);
+  ringHeadroom(() => scene);
   slowSaves(
     () => scene,
     () => link,

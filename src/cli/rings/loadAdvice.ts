@@ -1,4 +1,5 @@
 import * as l10n from '../../base/l10n';
+import { sum } from '../../domain/common/arithmetic';
 import { sentences } from '../../domain/common/joinText';
 import { formatCount } from '../../domain/common/numbers';
 import { fairShares } from '../../domain/rings/placement/balance';
@@ -26,8 +27,23 @@ export class LoadAdvisor {
   private standIns: Map<string, string> | undefined;
   private readonly partitions: PartitionTally | undefined;
 
-  constructor(private readonly placement: Placement) {
+  /** @param isGuess whether the placement is only our guess, which gets no advice on settings */
+  constructor(
+    private readonly placement: Placement,
+    private readonly isGuess = false,
+  ) {
     this.partitions = PartitionTally.of(placement);
+  }
+
+  /** The counted keys, as if they were all of the traffic. */
+  get traffic(): KeyTraffic {
+    const { keys, counts } = this.tally;
+    const total = sum(counts);
+    return {
+      count: keys.length,
+      bytesAt: (i) => Buffer.from(keys[i] ?? '', 'latin1'),
+      shareAt: (i) => (counts[i] ?? 0) / total,
+    };
   }
 
   add(key: Uint8Array, count: number): void {
@@ -62,7 +78,7 @@ export class LoadAdvisor {
         ),
       );
     }
-    const bytesAt = (i: number): Buffer => Buffer.from(keys[i] ?? '', 'latin1');
+    const { bytesAt } = this.traffic;
     const shareAt = (i: number): number => (counts[i] ?? 0) / requests;
     const traffic: KeyTraffic = { count: keys.length, bytesAt, shareAt };
     const ownerAt = (i: number): number => placement.ownerOf(bytesAt(i));
@@ -79,7 +95,7 @@ export class LoadAdvisor {
       share,
       server,
     }));
-    const fix = isComplete ? findBalanceFix(placement, traffic) : undefined;
+    const fix = isComplete && !this.isGuess ? findBalanceFix(placement, traffic) : undefined;
     const lines = [...describeHotKeys(named), ...(fix ? [describeBalanceFix(fix)] : [])];
     const fullestPartition = this.partitions?.findFullest();
     if (fullestPartition) {

@@ -5,7 +5,7 @@ import type { RingChoices } from '../../domain/rings/choices';
 import { describeRingState } from '../../domain/rings/descriptions';
 import { createPlacement } from '../../domain/rings/placement/createPlacement';
 import type { Placement } from '../../domain/rings/placement/placement';
-import { listPresets, resolvePreset } from '../../domain/rings/presetChoice';
+import { isGuessedPreset, listPresets, resolvePreset } from '../../domain/rings/presetChoice';
 import { type RingFacts, toPoolFacts } from '../../domain/rings/ringFacts';
 import { RING_FILE_EXTENSION } from '../../domain/rings/ringFile';
 import { decideRingState, describeChosenRing, type RingState } from '../../domain/rings/ringState';
@@ -47,6 +47,8 @@ export interface ResolvedRing extends Origin {
   readonly state: RingState;
   /** Unset if the servers come from `--servers`. */
   readonly facts?: RingFacts;
+  /** See `isGuessedPreset`. */
+  readonly isGuess?: boolean;
 }
 
 /**
@@ -86,7 +88,8 @@ export async function resolveRing(values: RingValues, poolName?: string): Promis
   const { preset, options, assignment } = resolvePreset(choices, facts);
   const placement = createPlacement(preset, members, options, assignment);
   if (isProblems(placement)) throw problemsAsError(placement, { servers: place });
-  return withPlacementNotes({ ...origin, placement, state, facts });
+  const isGuess = isGuessedPreset(choices, facts);
+  return withPlacementNotes({ ...origin, placement, state, facts, isGuess });
 }
 
 async function readSource(

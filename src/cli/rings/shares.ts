@@ -3,11 +3,13 @@ import { UserError } from '../../base/userError';
 import type { Balance } from '../../domain/rings/placement/balance';
 import { describeLevel, formatRatio } from '../../domain/rings/placement/loadLevel';
 import type { Placement } from '../../domain/rings/placement/placement';
-import { type RingState, withLogCondition } from '../../domain/rings/ringState';
+import type { RingRates } from '../../domain/rings/rates';
+import { withLogCondition } from '../../domain/rings/ringState';
 import { measureShares } from '../../services/rings/measureShares';
 import { ringHeadJson } from '../../services/rings/ringJson';
 import { defineCommand, EXIT, JSON_OPTION } from '../shared/command';
 import { write } from '../shared/output';
+import { RATE_OPTIONS, reportHeadroom, resolveRates } from './headroom';
 import {
   KEY_ARGUMENT,
   KEY_OPTIONS,
@@ -19,7 +21,7 @@ import {
 } from './keys';
 import { LoadAdvisor } from './loadAdvice';
 import { PLACEMENT_USAGE } from './placementArguments';
-import { printRingState, resolveRing, RING_OPTIONS } from './resolveRing';
+import { printRingState, type ResolvedRing, resolveRing, RING_OPTIONS } from './resolveRing';
 import { readRingFileKeys } from './sources';
 
 export const command = defineCommand({
@@ -27,19 +29,24 @@ export const command = defineCommand({
   description: l10n.t('Also prints the spread and, with --keys, the key counts.'),
   usage: PLACEMENT_USAGE,
   arguments: [KEY_ARGUMENT],
-  options: { ...RING_OPTIONS, ...KEY_OPTIONS, ...JSON_OPTION },
+  options: { ...RING_OPTIONS, ...KEY_OPTIONS, ...RATE_OPTIONS, ...JSON_OPTION },
   examples: {
     'zkw ring shares --pool nutcracker.yml:cache': l10n.t('See how even a pool is'),
     'zkw ring shares --pool haproxy.cfg:web --keys access.log': l10n.t(
       'Find out why a server is hot',
     ),
+    'zkw ring shares --pool haproxy.cfg:web --requests 240 --capacity 120': l10n.t(
+      'Check whether the servers survive a failure',
+    ),
   },
   async run({ key: given }, values) {
-    const { placement, state, name, saved } = await resolveRing(values);
+    const ring = await resolveRing(values);
+    const { name, saved } = ring;
+    const rates = resolveRates(values, saved?.rates);
     const input = withKeyArguments(values, given);
     warnOfIgnoredInput(input);
     const keys = input.keys ?? (await readRingFileKeys(saved?.keys, values));
-    return printShares(placement, state, { ...input, keys, poolName: name });
+    return printShares(ring, rates, { ...input, keys, poolName: name });
   },
 });
 
@@ -48,14 +55,15 @@ type KeyCounts = Float64Array;
 
 /** Prints each server's share of the key space and, if keys are given, its key count. */
 async function printShares(
-  placement: Placement,
-  ringState: RingState,
+  ring: ResolvedRing,
+  rates: RingRates | undefined,
   input: KeyValues,
 ): Promise<number> {
+  const { placement, state: ringState } = ring;
   const { keys, 'key-encoding': encoding, json } = input;
   if (placement.servers.length === 0)
     throw new UserError(l10n.t('no server can take keys: specify servers'));
-  const advisor = new LoadAdvisor(placement);
+  const advisor = new LoadAdvisor(placement, ring.isGuess);
   const { counts, mismatch, log } =
     keys === undefined ? {} : await countKeys(placement, keys, input, advisor);
   const state = log ? withLogCondition(ringState, log) : ringState;
@@ -64,6 +72,8 @@ async function printShares(
   const advice = mismatch
     ? { counted: 'computed requests', fields: {}, text: '' }
     : advisor.advise(loads, encoding);
+  const headroom = rates && reportHeadroom(ring, rates, advisor.traffic, mismatch !== undefined);
+  const verdict = headroom ? `\n${headroom.lines.join('\n')}\n` : '';
   const report = {
     ...ringHeadJson(
       placement,
@@ -71,11 +81,12 @@ async function printShares(
     ),
     ...figures,
     ...advice.fields,
+    headroom,
   };
   await write(
     json
       ? `${JSON.stringify(report, null, 2)}\n`
-      : formatTable(report, advice.counted) + advice.text,
+      : formatTable(report, advice.counted) + advice.text + verdict,
   );
   return EXIT.ok;
 }

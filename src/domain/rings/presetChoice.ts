@@ -108,3 +108,14 @@ export function labelPreset({ id, title, version }: Preset): { group: string; la
     label: title,
   };
 }
+
+/**
+ * Whether neither the source nor the user names the placement. Advice on its settings would then
+ * only tune our own default.
+ */
+export function isGuessedPreset(
+  { preset, options }: Pick<RingChoices, 'preset' | 'options'>,
+  { program }: Pick<RingFacts, 'program'>,
+): boolean {
+  return !program && preset === undefined && Object.keys(options).length === 0;
+}

@@ -31,5 +31,6 @@ export function toPoolFacts({ preset, options, servers, warnings }: PoolRing): R
         ? { kind: 'hypothetical', text: sentences(assumptions) }
         : { kind: 'exact', text: l10n.t('The file sets the servers and the placement.') },
     caveats: textsAt('caveat'),
+    hashOverride: warnings.find((warning) => warning.hashOverride)?.hashOverride,
   };
 }

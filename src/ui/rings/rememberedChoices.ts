@@ -11,9 +11,9 @@ const keyOf = ({ connection, path }: ZnodeMembers): string =>
 
 /** Stores a live ring's format, placement and settings, but not its keys or its what-if. */
 export function rememberChoices(memento: Memento, choices: RingChoices): void {
-  const { members, preset, options, replicas, distinctZones } = choices;
+  const { members, preset, options, replicas, distinctZones, rates } = choices;
   if (!('path' in members)) return;
-  void memento.update(keyOf(members), { members, preset, options, replicas, distinctZones });
+  void memento.update(keyOf(members), { members, preset, options, replicas, distinctZones, rates });
 }
 
 /** Returns the choices that a ring opens with: the remembered ones, or else the defaults. */

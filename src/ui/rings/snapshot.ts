@@ -11,11 +11,13 @@ import type { Placement } from '../../domain/rings/placement/placement';
 import { findPreset } from '../../domain/rings/placement/presets';
 import type { Options, Preset } from '../../domain/rings/placement/types';
 import {
+  isGuessedPreset,
   labelPreset,
   listComparedPresets,
   listPresets,
   resolvePreset,
 } from '../../domain/rings/presetChoice';
+import { toPoolFacts } from '../../domain/rings/ringFacts';
 import { decideRingState, withChangeCaveats, withLogCondition } from '../../domain/rings/ringState';
 import { displayName } from '../../domain/znodes/displayName';
 import type {
@@ -108,6 +110,8 @@ export function buildSnapshot(state: SnapshotInput, context: SnapshotContext): R
     variants: feed.variants ?? [],
     keyPrompt: isAssigned || id === feed.program?.preset ? feed.keyPrompt : undefined,
     isAssigned,
+    isGuess: isGuessedPreset(choices, feed),
+    hashOverride: (feed.next ? toPoolFacts(feed.next) : feed).hashOverride,
     isWeighted: other?.weighted ?? false,
     presets: [...offered].map((one) => ({ ...one, ...labelPreset(one) })),
     compared: result ? listComparedPresets(feed, result.after ?? result.now) : [],

@@ -279,8 +279,8 @@ export const rings = (scene: () => Scene) =>
       for (const [i, { address }] of textbook.entries()) {
         const keys = owners.filter((owner) => owner === i).length;
         const row = page().locator(`tr[data-address="${address}"]`);
-        // Utilization ρ = λ·share/(c·μ), using the rates from the ring file.
-        const rho = percent((300 * keys) / KEYS.length / (2 * 60), 5);
+        // Utilization ρ = λ·share/μ, using the rates from the ring file.
+        const rho = percent((300 * keys) / KEYS.length / 120, 5);
         await row.getByRole('cell', { name: String(keys), exact: true }).waitFor();
         await row.getByTitle(rho).waitFor();
       }

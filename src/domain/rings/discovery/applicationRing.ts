@@ -35,6 +35,8 @@ export interface ApplicationFacts {
   readonly basis?: PlacementBasis;
   /** What can change an answer, or is missing from the ring. */
   readonly caveats?: readonly string[];
+  /** Names a setting, such as bounded loads or sticky sessions, that can override the hash. */
+  readonly hashOverride?: string | undefined;
   /** Says what to type as a key. */
   readonly keyPrompt?: string;
   readonly variants?: readonly RingVariant[];

@@ -36,7 +36,7 @@ import {
   type ProgramPlacement,
 } from './applicationRing';
 import { describeReleases, hashingOf, isDubbo2, releaseOf } from './dubboReleases';
-import { listRoutingDoubts } from './dubboRouting';
+import { listBypasses, listRoutingDoubts } from './dubboRouting';
 import { parseMembers, type RegisteredServer } from './parse';
 
 /** Every rule is tested against every provider, on the extension host. */
@@ -125,6 +125,7 @@ export async function readDubboRing(
     ...ring,
     program,
     basis: combine([...doubts.map(assume), ...(isHashed ? [release] : []), basis]),
+    hashOverride: findHashOverride(balancing, providers, consumers),
     keyPrompt: promptForArguments(balancing),
     caveats: facts(
       allNames.length > names.length &&
@@ -152,6 +153,18 @@ export async function readDubboRing(
         ),
     ),
   };
+}
+
+function findHashOverride(
+  { loadbalance = 'random' }: Balancing,
+  providers: readonly ServiceUrl[],
+  consumers: readonly ServiceUrl[],
+): string | undefined {
+  if (loadbalance !== CONSISTENT_HASH) return shorten(`loadbalance=${loadbalance}`);
+  const bounded = consumers.map(releaseOf).find((release) => hashingOf(release) === 'bounded');
+  if (bounded !== undefined) return `Dubbo ${bounded}`;
+  const [bypass] = [...consumers, ...providers].flatMap(listBypasses);
+  return bypass && shorten(bypass);
 }
 
 const MAX_METHODS = 20;

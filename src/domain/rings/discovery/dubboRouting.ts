@@ -113,9 +113,15 @@ const BYPASSES = new Map([
   ['router', /^default$/],
 ]);
 
-function listUnappliedSettings({ parameters }: ServiceUrl): string[] {
+function listUnappliedSettings(url: ServiceUrl): string[] {
+  const { parameters } = url;
   // A simplified URL leaves out most parameters, including `hash.nodes`.
   if (parameters.has('dubbo') && !parameters.has('interface')) return ['simplified=true'];
+  return listBypasses(url);
+}
+
+/** Lists a URL's parameters that can bypass load balancing, such as `sticky=true`. */
+export function listBypasses({ parameters }: ServiceUrl): string[] {
   return [...parameters]
     .filter(([name, value]) => BYPASSES.get(name.replace(/^[^.]*\./, ''))?.test(value) === false)
     .map((parameter) => parameter.join('='));

@@ -113,7 +113,13 @@ function toRing(
   const keys = describeKeys(cluster, sources);
   const warnings = listWarnings(
     factor !== '0' &&
-      l10n.t('hash_balance_factor {0} passes keys from a full server on to others.', quote(factor)),
+      overridesHash(
+        'hash_balance_factor',
+        l10n.t(
+          'hash_balance_factor {0} passes keys from a full server on to others.',
+          quote(factor),
+        ),
+      ),
     isStrict &&
       named[0] &&
       asAssumption(

@@ -285,9 +285,12 @@ function warnAboutServers({
   return listWarnings(
     isConsistent &&
       factor !== '0' &&
-      l10n.t(
-        'hash-balance-factor {0} passes keys from a full server on to the next.',
-        quote(factor),
+      overridesHash(
+        'hash-balance-factor',
+        l10n.t(
+          'hash-balance-factor {0} passes keys from a full server on to the next.',
+          quote(factor),
+        ),
       ),
     ...OVERRIDES.map((keyword) => settings.has(keyword) && overridesHash(keyword)),
     isSet('hash-preserve-affinity', 'always') && overridesHash('hash-preserve-affinity'),

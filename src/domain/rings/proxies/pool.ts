@@ -37,6 +37,8 @@ export interface PoolWarning {
    */
   readonly level: 'assumption' | 'caveat';
   readonly text: string;
+  /** The setting's name, if it lets the load or a session override the hash. */
+  readonly hashOverride?: string;
 }
 
 /** Why a pool has no ring. */

@@ -49,8 +49,14 @@ export function findPlaceholder(values: readonly (string | undefined)[]): NoRing
   return undefined;
 }
 
-export const overridesHash = (setting: string): string =>
-  l10n.t('{0} can send a request to a server other than the one that the hash picks.', setting);
+/** Warns of a setting with which the shares no longer are the servers' loads. */
+export const overridesHash = (
+  setting: string,
+  text = l10n.t(
+    '{0} can send a request to a server other than the one that the hash picks.',
+    setting,
+  ),
+): PoolWarning => ({ level: 'caveat', text, hashOverride: setting });
 
 /** Marks a warning that makes the whole ring hypothetical. */
 export const asAssumption = (text: string): PoolWarning => ({ level: 'assumption', text });

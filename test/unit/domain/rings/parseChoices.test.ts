@@ -12,7 +12,7 @@ describe('ring settings', () => {
       replicas: 2,
       distinctZones: true,
       keys: { pattern: 'user:{1..9}' },
-      rates: { arrivals: 100, parallel: 2, service: 30 },
+      rates: { requests: 100, capacity: 60 },
       whatIf: {
         removed: ['a:1'],
         added: ['c:1'],
@@ -40,7 +40,7 @@ describe('ring settings', () => {
       options: { hash: {}, points: 40 },
       keys: { other: 1 },
       replicas: 0,
-      rates: { arrivals: -1 },
+      rates: { requests: -1, capacity: 0 },
       whatIf: { removed: [1, 'b:1'], weights: { 'a:1': 0 } },
     });
     expect(choices).toEqual({
@@ -54,8 +54,8 @@ describe('ring settings', () => {
       'options.hash',
       'replicas',
       'keys',
-      'rates.arrivals',
-      'rates.service',
+      'rates.requests',
+      'rates.capacity',
       'whatIf.removed[0]',
       'whatIf.weights.a:1',
     ]);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type Arc, layOutArcs } from '../../../../media/rings/arcs';
 import { computeDistribution, type Distribution } from '../../../../media/rings/distribution';
-import { describeOverload, writeHeadline } from '../../../../media/rings/headline';
+import { writeHeadline } from '../../../../media/rings/headline';
 import { KeyPlacer, type KeySummary } from '../../../../media/rings/keyPlacer';
 import { pickStory } from '../../../../media/rings/story';
 import { sumOf } from '../../../../src/domain/common/arithmetic';
@@ -66,25 +66,7 @@ const arcsOf = (snapshot: RingSnapshot) =>
   layOutArcs(snapshot, computeDistribution(snapshot, undefined));
 const lengthOf = (arcs: readonly Arc[]): number => sumOf(arcs, ({ from, to }) => to - from);
 
-const overloadOf = (snapshot: RingSnapshot, keys?: KeySummary) =>
-  describeOverload(snapshot, computeDistribution(snapshot, keys));
-
 describe('ring chart', () => {
-  it('computes the utilization from the loaded keys', () => {
-    const snapshot = snapshotFor({ rates: { arrivals: 300, parallel: 2, service: 60 } });
-    expect(overloadOf(snapshot, keysOf(snapshot, 'only'))).toContain('1, up to 250% busy');
-  });
-
-  it('warns when a what-if overloads the remaining servers', () => {
-    const rates = { arrivals: 300, parallel: 2, service: 60 };
-    const members = { servers: five.slice(0, 3) };
-    expect(overloadOf(snapshotFor({ members, rates }))).toBeUndefined();
-    const whatIf = { removed: [first], added: [] };
-    expect(overloadOf(snapshotFor({ members, rates, whatIf }))).toMatch(
-      /^Overloaded servers: 2, up to 1[23]\d[.\d]*% busy/,
-    );
-  });
-
   it("divides the ring into arcs that add up to each server's share", () => {
     const snapshot = snapshotFor({});
     const { hasPositions, owned, moved } = arcsOf(snapshot);

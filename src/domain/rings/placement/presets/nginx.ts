@@ -251,6 +251,8 @@ export const nginx: readonly Definition[] = [
     preset: {
       ...about,
       id: 'nginx-hash',
+      // CRC-32 is linear, so for keys of one length, the second hash follows from the first.
+      failoverDependsOnKeys: true,
       title: 'nginx hash',
       description: l10n.t('hash $key: 15 bits of the CRC-32 modulo the sum of weights.'),
       picture: 'buckets',

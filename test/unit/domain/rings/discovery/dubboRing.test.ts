@@ -41,6 +41,15 @@ describe('the ring of Dubbo providers', () => {
   });
 
   it.each([
+    [HASH, 'release=3.3.0', undefined],
+    [HASH, 'release=2.7.15', 'Dubbo 2.7.15'],
+    [HASH, 'release=3.3.0&sticky=true', 'sticky=true'],
+    ['side=provider', 'release=3.3.0', 'loadbalance=random'],
+  ])('knows what overrides the hash, given %s and %s', async (provider, consumer, setting) => {
+    expect((await read(registry([provider], consumer))).hashOverride).toBe(setting);
+  });
+
+  it.each([
     [['side=provider'], 'default is random'],
     [['loadbalance=leastactive'], 'use loadbalance=leastactive'],
     [[`${HASH}&hash.nodes=8`, HASH, HASH], 'URLs disagree'],

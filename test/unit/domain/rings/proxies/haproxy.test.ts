@@ -46,6 +46,7 @@ frontend none
           {
             level: 'caveat',
             text: 'hash-balance-factor 150 passes keys from a full server on to the next.',
+            hashOverride: 'hash-balance-factor',
           },
         ],
       },

@@ -1,0 +1,101 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
+import { longIt } from '../../tools/longIt';
+import { accessibilityProblems } from '../support/accessibility';
+import type { Scene } from '../support/scene';
+import { findOwners } from './ringKeys';
+
+/** Returns the busiest server's utilization at 240 and 120 requests/s, by an independent ring. */
+function peakPercent(servers: readonly string[]): number {
+  const owners = Object.values(findOwners(servers));
+  return 2 * Math.max(...servers.map((name) => owners.filter((it) => it === name).length));
+}
+
+const worstPercent = (servers: readonly string[]): number =>
+  Math.max(...servers.map((failed) => peakPercent(servers.filter((it) => it !== failed))));
+
+/** Requires a window in which *Local* is connected. */
+export const ringHeadroom = (scene: () => Scene) =>
+  describe('"Are these servers enough?"', { tags: 'ring' }, () => {
+    const page = () => scene().workbench.webview();
+    const toggle = (id: string) => page().locator(`[data-section="${id}"] > summary`).click();
+    const answer = (hasText: string | RegExp) =>
+      page().locator('.headroom[aria-busy="false"]', { hasText }).waitFor();
+    const usePattern = async (pattern: string): Promise<void> => {
+      await toggle('keys');
+      await page().locator('#key-pattern').fill(pattern);
+      await scene().workbench.page.keyboard.press('Enter');
+    };
+
+    afterEach(() => scene().workbench.closeEditors());
+
+    it('follows typing, live members and previews, and remembers the rates', async () => {
+      const { workbench, kazoo } = scene();
+      const servers = ['server1', 'server2', 'server3'];
+      for (const name of servers) await kazoo.create(`/backends/${name}`, '', { makepath: true });
+      onTestFinished(async () => {
+        await kazoo.delete('/backends', { recursive: true });
+        await workbench.row('backends').waitFor({ state: 'detached' });
+      });
+      const show = async (): Promise<void> => {
+        const row = await workbench.rowByPath('Local', 'backends');
+        await row.and(workbench.page.locator('[aria-expanded]')).waitFor();
+        await workbench.contextMenu(row, 'Show Hash Ring');
+      };
+      await show();
+      await usePattern('test_key_{0..99}');
+      await toggle('headroom');
+      await page().locator('#rate-requests').pressSequentially('240k');
+      await page().locator('#rate-capacity').pressSequentially('120k');
+      await answer(`If server1 fails and its keys move, server3 is at ${worstPercent(servers)}%.`);
+      await answer(`The busiest, server3, is at ${peakPercent(servers)}%.`);
+
+      await workbench.page.keyboard.type('x');
+      await page().locator('#rate-capacity-problem', { hasText: 'Enter a rate' }).waitFor();
+      await answer(/^$/);
+      await page().getByText('Capacity used').waitFor({ state: 'detached' });
+      await workbench.page.keyboard.press('Backspace');
+      await answer('Add about 3 more');
+
+      await page().locator('#preview-failure').click();
+      await answer(`The busiest, server3, is at ${worstPercent(servers)}%.`);
+      await page().getByRole('button', { name: 'Undo server1 drained' }).click();
+
+      await kazoo.create('/backends/server4');
+      await answer(new RegExp(`move, \\w+ is at ${worstPercent([...servers, 'server4'])}%`));
+      await page().locator('#preview-more').click();
+      await answer('Enough to stay within 70%');
+      expect(await page().locator('[data-section="headroom"]:focus-within').count()).toBe(1);
+
+      await workbench.closeEditors();
+      await show();
+      await answer('Assumes many keys');
+      expect(await page().locator('#rate-requests').inputValue()).toBe('240k/s');
+    });
+
+    longIt('saves the rates in a ring file, and dims figures until they are current', async () => {
+      const { workbench } = scene();
+      const file = join(workbench.workspace, 'rates.zkring.json');
+      const members = { servers: [...'ABCD'].map((address) => ({ address })) };
+      await writeFile(file, JSON.stringify({ members, rates: { requests: 100, capacity: 100 } }));
+      await workbench.openFile('rates.zkring.json');
+      await answer('Enough to stay');
+      await page().locator('#rate-requests').fill('300');
+      await answer('Add about');
+      expect(await accessibilityProblems(workbench)).toEqual([]);
+
+      await page().locator('body').evaluate(`new MutationObserver(() => {
+        window.wasDimmed ||= !!document.querySelector('[data-placing="true"] .headroom[aria-busy="true"]');
+      }).observe(document.body, { attributes: true, subtree: true })`);
+      await usePattern('user:{1..1000000}');
+      await answer('keys (1,000,000)');
+      expect(await page().locator('body').evaluate('window.wasDimmed')).toBe(true);
+
+      await workbench.page.keyboard.press('Control+s');
+      await expect
+        .poll(async () => JSON.parse(await readFile(file, 'utf8')) as object)
+        .toMatchObject({ rates: { requests: 300, capacity: 100 } });
+      await workbench.page.locator('.tab.dirty').waitFor({ state: 'detached' });
+    });
+  });
