@@ -141,7 +141,7 @@ export const ringControls = (scene: () => Scene) =>
     it('selects a placement preset and its options', async () => {
       await focus('#preset');
       await type('pylibmc ketama_w');
-      await page().locator('.basis', { hasText: 'libmemcached' }).waitFor({ state: 'attached' });
+      await page().locator('.conditions', { hasText: 'ketama, weighted' }).waitFor();
       await expect
         .poll(() => page().locator('#preset').inputValue())
         .toBe('libmemcached-ketama-weighted');
