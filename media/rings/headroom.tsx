@@ -4,7 +4,6 @@ import {
   describeRingHeadroom,
   describeUnknownHeadroom,
   findObstacle,
-  hasKeylessLoad,
   type RingHeadroom,
   type UnknownHeadroom,
   type HeadroomObstacle,
@@ -20,7 +19,7 @@ import { type RingPageState, useRing } from './context';
 import { useRateField } from './rateField';
 import { withItem } from './whatIfChanges';
 
-type ShownRing = Pick<RingPageState, 'snapshot' | 'summary' | 'parts'>;
+type ShownRing = Pick<RingPageState, 'snapshot' | 'summary'>;
 
 const shownPlacement = ({ placement, placementAfter }: RingSnapshot) => placementAfter ?? placement;
 
@@ -37,6 +36,7 @@ function findPageObstacle(
     replicas: snapshot.choices.replicas,
     hashOverride: snapshot.hashOverride,
     hasUnusableKeys: !!summary?.refused || !!summary?.hasFailed || !!summary?.mismatch,
+    keylessShare: summary?.keylessShare,
   });
 }
 
@@ -46,8 +46,7 @@ export function findUsableRates(ring: ShownRing): RingRates | undefined {
   const obstacle = findPageObstacle(ring);
   // When a change leaves one server, there is no further failure to try, but its load is known.
   const isUnknown = obstacle && (obstacle.isApplicable || findPageObstacle(ring, placement));
-  const isPartial = hasKeylessLoad(ring.parts.all.map(({ after }) => after));
-  return isUnknown || isPartial ? undefined : completeRates(choices.rates);
+  return isUnknown ? undefined : completeRates(choices.rates);
 }
 
 /** Turns two rates into the worst failure, and into the number of servers to add. */

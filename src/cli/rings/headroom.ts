@@ -7,6 +7,7 @@ import {
   describeRingHeadroom,
   describeUnknownHeadroom,
   findObstacle,
+  type HeadroomConditions,
 } from '../../domain/rings/headroom';
 import { nameIn } from '../../domain/rings/placement/members';
 import type { KeyTraffic } from '../../domain/rings/placement/traffic';
@@ -42,15 +43,12 @@ export function resolveRates(
   return rates;
 }
 
-/**
- * Returns the `headroom` of the JSON output. Its `lines` are those of the ring page.
- * @param isContradicted whether the servers in a log contradict the ring
- */
+/** Returns the `headroom` of the JSON output. Its `lines` are those of the ring page. */
 export function reportHeadroom(
   { placement, facts, saved }: ResolvedRing,
   rates: RingRates,
   traffic: KeyTraffic,
-  isContradicted: boolean,
+  keyConditions: Pick<HeadroomConditions, 'hasUnusableKeys' | 'keylessShare'>,
 ) {
   const { preset, servers } = placement;
   const unknown = (reason: string) => ({
@@ -63,7 +61,7 @@ export function reportHeadroom(
     servers,
     replicas: saved?.replicas,
     hashOverride: facts?.hashOverride,
-    hasUnusableKeys: isContradicted,
+    ...keyConditions,
   });
   if (obstacle) return unknown(obstacle.text);
   const answer = assessHeadroomSync(placement, rates, traffic);

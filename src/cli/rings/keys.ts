@@ -107,7 +107,8 @@ export interface KeyFileReader {
  * line's raw bytes are the key, even if they are not valid UTF-8. With other encodings, the line is
  * parsed as UTF-8 text. A byte order mark is skipped, and a UTF-16 file is converted to UTF-8
  * first.
- * @returns the warning that was printed, if a log's own servers contradict the first placement
+ * @returns as `mismatch`, the warning that was printed if a log's own servers contradict the first
+ *   placement; and `LogReader.keylessShare`
  */
 export async function readKeys(
   path: GivenKeys,
@@ -119,7 +120,7 @@ export async function readKeys(
     afterChunk = () => Promise.resolve(),
     placements,
   }: KeyFileReader,
-): Promise<string | undefined> {
+): Promise<{ mismatch?: string; keylessShare: number }> {
   const readCount = createCountReader(encoding);
   const query = toLogQuery(placements[0], poolName);
   const log = new LogReader(query, keepsUnhashed);
@@ -157,7 +158,7 @@ export async function readKeys(
   if (!isText) {
     path.forEach((key, index) => onLine(Buffer.from(key), index + 1));
     await afterChunk();
-    return undefined;
+    return { keylessShare: 0 };
   }
   const source = path === '-' ? process.stdin : await openKeys(path);
   if (path === '-' && process.stdin.isTTY) {
@@ -175,11 +176,12 @@ export async function readKeys(
   const total = sum([...computed.values()]);
   const loadOf = (server: number): number => (computed.get(server) ?? 0) / total;
   const mismatch = findLogMismatch([...log.servers], placements[0], loadOf);
-  if (!mismatch) return undefined;
+  const { keylessShare } = log;
+  if (!mismatch) return { keylessShare };
   const [finding, advice] = describeLogMismatch(mismatch);
   const warning = sentences(l10n.t('{0}.', finding), advice);
   printError(warning);
-  return warning;
+  return { mismatch: warning, keylessShare };
 }
 
 const keyError = (line: number, message: string): UserError =>

@@ -25,6 +25,8 @@ export class LoadAdvisor {
   private readonly tally = new KeyTally();
   /** One counted key for each hashed part. Built only when the tally is full. */
   private standIns: Map<string, string> | undefined;
+  /** The counts when the tally overflowed. Later ones overstate the keys that came first. */
+  private sampleCounts: readonly number[] | undefined;
   private readonly partitions: PartitionTally | undefined;
 
   /** @param isGuess whether the placement is only our guess, which gets no advice on settings */
@@ -37,7 +39,8 @@ export class LoadAdvisor {
 
   /** The counted keys, as if they were all of the traffic. */
   get traffic(): KeyTraffic {
-    const { keys, counts } = this.tally;
+    const { keys } = this.tally;
+    const counts = this.sampleCounts ?? this.tally.counts;
     const total = sum(counts);
     return {
       count: keys.length,
@@ -48,6 +51,7 @@ export class LoadAdvisor {
 
   add(key: Uint8Array, count: number): void {
     this.tally.add(this.findStandIn(key) ?? toByteString(key), count);
+    if (!this.tally.isComplete) this.sampleCounts ??= [...this.tally.counts];
     this.partitions?.add(key, count);
   }
 

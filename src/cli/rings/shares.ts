@@ -1,5 +1,6 @@
 import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
+import { sum } from '../../domain/common/arithmetic';
 import type { Balance } from '../../domain/rings/placement/balance';
 import { describeLevel, formatRatio } from '../../domain/rings/placement/loadLevel';
 import type { Placement } from '../../domain/rings/placement/placement';
@@ -64,7 +65,7 @@ async function printShares(
   if (placement.servers.length === 0)
     throw new UserError(l10n.t('no server can take keys: specify servers'));
   const advisor = new LoadAdvisor(placement, ring.isGuess);
-  const { counts, mismatch, log } =
+  const { counts, mismatch, log, keylessShare } =
     keys === undefined ? {} : await countKeys(placement, keys, input, advisor);
   const state = log ? withLogCondition(ringState, log) : ringState;
   printRingState(state, mismatch !== undefined);
@@ -72,7 +73,12 @@ async function printShares(
   const advice = mismatch
     ? { counted: 'computed requests', fields: {}, text: '' }
     : advisor.advise(loads, encoding);
-  const headroom = rates && reportHeadroom(ring, rates, advisor.traffic, mismatch !== undefined);
+  const headroom =
+    rates &&
+    reportHeadroom(ring, rates, advisor.traffic, {
+      hasUnusableKeys: mismatch !== undefined,
+      keylessShare,
+    });
   const verdict = headroom ? `\n${headroom.lines.join('\n')}\n` : '';
   const report = {
     ...ringHeadJson(
@@ -96,11 +102,16 @@ async function countKeys(
   path: GivenKeys,
   input: KeyValues,
   advisor: LoadAdvisor,
-): Promise<{ counts: KeyCounts; mismatch: string | undefined; log: string | undefined }> {
+): Promise<{
+  counts: KeyCounts;
+  mismatch: string | undefined;
+  log: string | undefined;
+  keylessShare: number;
+}> {
   let log: string | undefined;
   const unownedIndex = placement.servers.length;
   const counts = new Float64Array(unownedIndex + 1);
-  const mismatch = await readKeys(path, input, {
+  const { mismatch, keylessShare } = await readKeys(path, input, {
     placements: [placement],
     onAssumedLog: (name) => (log = name),
     onKey: (_, key, count) => {
@@ -110,7 +121,8 @@ async function countKeys(
       counts[at] = (counts[at] ?? 0) + count;
     },
   });
-  return { counts, mismatch, log };
+  const unowned = (counts[unownedIndex] ?? 0) / (sum(counts) || 1);
+  return { counts, mismatch, log, keylessShare: Math.max(keylessShare, unowned) };
 }
 
 type BalanceReport = ReturnType<typeof measureShares>['figures'];

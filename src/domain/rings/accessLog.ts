@@ -144,6 +144,11 @@ export class LogReader {
     return key;
   }
 
+  /** The fraction of the requests that lack the hashed parameter, 0 to 1. */
+  get keylessShare(): number {
+    return this.unhashed / (this.hashed + this.unhashed || 1);
+  }
+
   /** Counts a key's requests as hashed or not, and returns whether they are. */
   private countHashed(key: string, count: number, isUrl: boolean): boolean {
     const { parameter } = this.query;

@@ -1,7 +1,6 @@
 /** Answers "Are these servers enough?" for the ring page and `zkw`, on the real ring and keys. */
 
 import * as l10n from '../../base/l10n';
-import { sum } from '../common/arithmetic';
 import { formatCount } from '../common/numbers';
 import { isProblems } from '../common/problem';
 import { MAX_MEMBERS } from './discovery/applicationRing';
@@ -67,7 +66,7 @@ export interface RingHeadroom {
 
 /** Why there is no verdict. It is a code, because the page's worker has no translations. */
 export interface UnknownHeadroom {
-  readonly reason: 'needsKeys' | 'keyless' | 'tooLarge';
+  readonly reason: 'needsKeys' | 'tooLarge';
 }
 
 /** What decides whether a ring's shares are its servers' loads. */
@@ -79,6 +78,8 @@ export interface HeadroomConditions {
   readonly hashOverride?: string | undefined;
   /** Whether the keys failed to load, are refused, or come from a log that contradicts the ring. */
   readonly hasUnusableKeys?: boolean;
+  /** The fraction of the requests that the program doesn't place by a key, 0 to 1. */
+  readonly keylessShare?: number | undefined;
 }
 
 export interface HeadroomObstacle {
@@ -89,7 +90,14 @@ export interface HeadroomObstacle {
 
 /** Returns why no rates can give a verdict for this ring, or undefined if they can. */
 export function findObstacle(conditions: HeadroomConditions): HeadroomObstacle | undefined {
-  const { preset, servers, replicas = 1, hashOverride, hasUnusableKeys } = conditions;
+  const {
+    preset,
+    servers,
+    replicas = 1,
+    hashOverride,
+    hasUnusableKeys,
+    keylessShare = 0,
+  } = conditions;
   const live = servers.filter(isUp);
   const inapplicable = (text: string): HeadroomObstacle => ({ text, isApplicable: false });
   const unknown = (text: string): HeadroomObstacle => ({ text, isApplicable: true });
@@ -107,6 +115,9 @@ export function findObstacle(conditions: HeadroomConditions): HeadroomObstacle |
       l10n.t('With {0}, requests can bypass the hash, so the load is unknown.', hashOverride),
     );
   }
+  if (keylessShare > MAX_KEYLESS_SHARE) {
+    return unknown(l10n.t('Some of these requests have no key, so the load is unknown.'));
+  }
   // A weight may stand for a larger machine, or for a canary on an equal one.
   if (preset.weighted && new Set(live.map(({ weight = 1 }) => weight)).size > 1) {
     return unknown(
@@ -114,12 +125,6 @@ export function findObstacle(conditions: HeadroomConditions): HeadroomObstacle |
     );
   }
   return undefined;
-}
-
-/** Whether the servers' fractions of the requests leave out too many to stand for their loads. */
-export function hasKeylessLoad(loads: Float64Array | readonly number[]): boolean {
-  // The tolerance covers the rounding in a sum of many shares.
-  return 1 - sum(loads) > MAX_KEYLESS_SHARE + 1e-9;
 }
 
 /**
@@ -135,7 +140,6 @@ export function* assessHeadroom(
   const keys = traffic?.count ? hashTraffic(placement, traffic) : undefined;
   if (!keys && placement.preset.failoverDependsOnKeys) return { reason: 'needsKeys' };
   const loads = sumLoads(placement, keys);
-  if (hasKeylessLoad(loads)) return { reason: 'keyless' };
   const failure = yield* findWorstFailure(placement, keys, loads, FAILURES_TRIED);
   if (!failure) return { reason: 'tooLarge' };
 
@@ -277,7 +281,6 @@ function describeRemedy(remedy: Remedy | undefined): string {
 export function describeUnknownHeadroom({ reason }: UnknownHeadroom): string {
   return {
     needsKeys: l10n.t('Load your keys. They decide where a failed server’s requests go.'),
-    keyless: l10n.t('Some of these requests have no key, so the load is unknown.'),
     tooLarge: l10n.t('This takes a larger ring than can be computed here.'),
   }[reason];
 }

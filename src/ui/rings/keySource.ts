@@ -197,6 +197,7 @@ async function fromLines(
     ),
     total: keys.length,
     assumesPool: log.assumesPool,
+    keylessShare: log.keylessShare,
     logged: [...log.servers],
     keys: { lines: encodeUtf8(keys.join('\n')) },
     ...(tally.hasRepeats && { requests: new Float64Array(counts) }),

@@ -74,6 +74,25 @@ export const ringHeadroom = (scene: () => Scene) =>
       expect(await page().locator('#rate-requests').inputValue()).toBe('240k/s');
     });
 
+    longIt('gives no utilization while requests lack the hashed parameter', async () => {
+      const { workbench } = scene();
+      const ring = {
+        members: { servers: [{ address: '10.0.0.1:80' }, { address: '10.0.0.2:80' }] },
+        preset: 'nginx-consistent',
+        options: { key: '$arg_id' },
+        keys: { list: ['/a?id=1', '/a?other=2'] },
+        rates: { requests: 1, capacity: 100 },
+      };
+      await writeFile(join(workbench.workspace, 'keyless.zkring.json'), JSON.stringify(ring));
+      await workbench.openFile('keyless.zkring.json');
+      await page().getByText('have no key, so the load is unknown').waitFor();
+      expect(
+        await page()
+          .getByText(/Capacity used|The busiest,/)
+          .count(),
+      ).toBe(0);
+    });
+
     longIt('saves the rates in a ring file, and dims figures until they are current', async () => {
       const { workbench } = scene();
       const file = join(workbench.workspace, 'rates.zkring.json');
