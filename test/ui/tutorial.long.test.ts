@@ -3,7 +3,7 @@
  * and “quotes” and tables are read from the page. A step fails if it skips any of these.
  */
 import { readFileSync } from 'node:fs';
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -16,6 +16,7 @@ const SECTIONS = readFileSync('media/docs/tutorial.md', 'utf8')
   .split(/^## \d\. /m)
   .slice(1);
 const SERVERS = ['server1', 'server2', 'server3'];
+const ADDED_SERVERS = ['server4', 'server5', 'server6'];
 const OWNERS = findOwners(SERVERS);
 const OWNERS_AFTER = findOwners(['server1', 'server2']);
 
@@ -23,10 +24,24 @@ const OWNERS_AFTER = findOwners(['server1', 'server2']);
 const countKeys = (owners: typeof OWNERS, server: string): number =>
   Object.values(owners).filter((owner) => owner === server).length;
 
+/** Returns ρ = λ/μ in percent at the tutorial's rates, for a server with so many of the hundred keys. */
+const utilization = (keys: number): number => (keys * 240) / 120;
+
+/** Tries every failure, and words the worst one as the page should. */
+function describeWorstFailure(servers: readonly string[]): string {
+  const outcomes = servers.flatMap((failed) => {
+    const owners = findOwners(servers.filter((server) => server !== failed));
+    return servers.map((server) => ({ failed, server, keys: countKeys(owners, server) }));
+  });
+  const { failed, server, keys } = outcomes.reduce((a, b) => (b.keys > a.keys ? b : a));
+  return `If ${failed} fails and its keys move, ${server} is at ${utilization(keys)}%.`;
+}
+
 /** Page script that returns a table's rows, each with its cells' texts by column title. */
 const readTable = (selector: string): string => `(() => {
   const [titles, ...rows] = [...document.querySelectorAll('${selector} tr')].map((row) =>
-    [...row.cells].map((cell) => (cell.querySelector('.title, .name') ?? cell).textContent.trim()));
+    [...row.cells].map((cell) => (cell.querySelector('.title, .name') ?? cell).textContent
+      .replace(cell.querySelector('.symbol')?.textContent ?? '', '').trim()));
   return rows.map((cells) => Object.fromEntries(cells.map((text, at) => [titles[at], text])));
 })()`;
 
@@ -68,8 +83,8 @@ describe('the tutorial', { tags: 'tutorial', timeout: 300_000 }, () => {
   const click = (name: string) => page().getByRole('button', { name, exact: true }).click();
   const toggle = (title: string) => page().locator('summary', { hasText: title }).click();
   const see = (text: string) => page().getByText(text).filter({ visible: true }).first().waitFor();
-  const clickBesideTabs = (name: string) =>
-    workbench.page.locator('.editor-actions').getByRole('button', { name }).click();
+  const answer = () => page().locator('.headroom[aria-busy="false"]');
+  const seeAnswer = (text: string) => answer().getByText(text).waitFor();
 
   /** Expects the rows of the section's table on the page, and returns their cells. */
   async function seeTable(selector: string): Promise<string[][]> {
@@ -145,65 +160,86 @@ describe('the tutorial', { tags: 'tutorial', timeout: 300_000 }, () => {
     expect(ring).toEqual(['Plain ring', `${(most * SERVERS.length) / 100}×`, `${most}%`]);
   });
 
-  step('Add a request rate', async () => {
-    const { quickInput } = workbench;
-    const { keyboard } = workbench.page;
-    const name = 'ring.zkring.json';
-    const file = join(workbench.workspace, name);
-    await click(next('Export'));
-    await quickInput.pick(next('Ring file'));
-    await quickInput.saveFile(name, file);
-    await clickBesideTabs(next('Show as Text'));
-    await workbench.editor(name).locator('.view-line', { hasText: /^\{$/ }).click();
-    await keyboard.insertText(next('"arrivals": 240, "parallel": 2, "service": 60'));
-    await keyboard.press('Control+S');
-    await expect.poll(() => readFile(file, 'utf8')).toContain('"rates"');
-    await clickBesideTabs(next('Show Hash Ring'));
+  step('Find the worst failure', async () => {
+    await toggle(next('Compare strategies'));
+    await toggle(next('Are these servers enough?'));
+    const requests = next('240');
+    await page().getByLabel(next('Peak')).fill(requests);
+    const capacity = next('120');
+    await page().getByLabel(next('one server')).fill(capacity);
+    await seeAnswer(next(`server3, is at ${utilization(countKeys(OWNERS, 'server3'))}%`));
+    await seeAnswer(next(describeWorstFailure(SERVERS)));
+    await seeAnswer(next(`Add about ${ADDED_SERVERS.length} more`));
+    expect(await answer().locator('[data-tone="error"]').count()).toBe(1);
 
-    const utilization = (keys: number): string => `${(keys * 240) / (2 * 60)}%`;
-    const expected = ['server3', 'server1', 'server2'].map((server) => {
-      const keys = countKeys(OWNERS, server);
-      return [server, `${keys}%`, utilization(keys)];
+    await answer()
+      .locator('#preview-failure', { hasText: next('Preview') })
+      .click();
+    const survivors = ['server3', 'server2'];
+    const expected = survivors.map((server) => {
+      const before = countKeys(OWNERS, server);
+      const after = countKeys(findOwners(survivors), server);
+      return [server, `${before} → ${after}%`, `${utilization(before)} → ${utilization(after)}%`];
     });
     expect(await seeTable('table.servers')).toEqual(expected);
-    await click(`${next('Remove')} server3 (preview only)`);
-    await see(next(`up to ${utilization(countKeys(OWNERS_AFTER, 'server1'))}`));
+    await workbench.screenshot('tutorial-5-preview');
+    await click(next('Reset'));
+    await seeAnswer(describeWorstFailure(SERVERS));
   });
 
-  step('Size the servers', async () => {
+  step('Add servers', async () => {
+    const parent = ['Sandbox', next('cache')];
+    const servers = [...SERVERS];
+    const isGreen: boolean[] = [];
+    for (const server of ADDED_SERVERS) {
+      await create(parent, 'New Znode…', next(server));
+      servers.push(server);
+      const failure = describeWorstFailure(servers);
+      expect(failure).toContain(next('is at'));
+      await seeAnswer(failure);
+      isGreen.push((await answer().locator('[data-tone="healthy"]').count()) === 2);
+    }
+    expect(isGreen).toEqual([false, true, true]);
+    await seeAnswer(next('Enough'));
+  });
+
+  step('Size the ensemble', async () => {
     const { quickInput } = workbench;
     await workbench.run(`ZooKeeper: ${next('Plan Capacity')} (Sizing Wizard)…`);
-    for (const [at, answer] of ['cache', 'Machines', 'maintenance', 'Create'].entries()) {
+    for (const [at, choice] of ['Curator', 'Machines', 'maintenance', 'Instances'].entries()) {
       await quickInput.title(`Plan Capacity (${at + 1}/4)`);
-      await quickInput.pick(next(answer));
+      await quickInput.pick(next(choice));
     }
-    await workbench.tab('cache.zkplan.json').waitFor();
+    await quickInput.title('Instances');
+    await quickInput.fill(next(`${SERVERS.length + ADDED_SERVERS.length}`));
+    await quickInput.accept();
+    await quickInput.title('Plan Capacity (4/4)');
+    await quickInput.pick(next('Create'));
+    await workbench.tab('curator.zkplan.json').waitFor();
     await expect.poll(() => workbench.page.locator('iframe.webview:visible').count()).toBe(1);
-    await see(next('requests/s'));
-    await see(next('ZooKeeper'));
-    await workbench.screenshot('tutorial-6-plan');
+    await see(next('cores'));
+    await workbench.screenshot('tutorial-7-plan');
     await click(next('Write Config Files'));
     await quickInput.pick(next('Trusted network'));
     await quickInput.title('Write Config Files (2/3)');
     await quickInput.fill(next('zk5'));
     await quickInput.accept();
     await quickInput.title('Write Config Files (3/3)');
-    await quickInput.pick(next('proxy'));
     await expect.poll(() => quickInput.active()).toMatch(/Write \d+ files/);
     await quickInput.accept();
     await workbench.page.locator('.tab', { hasText: 'PLAN.md' }).waitFor();
     const folder = join(workbench.workspace, next('.zkconfig'));
     expect(await readFile(join(folder, next('zoo.cfg')), 'utf8')).toContain('server.5=zk5:');
-    expect(await readdir(folder)).toEqual(expect.arrayContaining([next('pool'), next('PLAN.md')]));
+    expect(await readFile(join(folder, next('PLAN.md')), 'utf8')).toContain('zoo.cfg');
   });
 
-  step('Check the ensemble', async () => {
+  it('leaves a plan that the sandbox can be checked against', async () => {
     // After a slow write, PLAN.md opens beside the plan, but the checks need a single visible page.
     await workbench.page.locator('.tab', { hasText: 'PLAN.md' }).click({ button: 'middle' });
-    await workbench.tab('cache.zkplan.json').click();
+    await workbench.tab('curator.zkplan.json').click();
     await expect.poll(() => workbench.page.locator('iframe.webview:visible').count()).toBe(1);
-    await click(next('Check Ensemble'));
-    await see(next('Voters'));
+    await click('Check Ensemble');
+    await see('Voters: 3 configured, 5 planned');
     // The sandbox can't be resized.
     expect(await page().getByText('Change Members…').count()).toBe(0);
   });
