@@ -219,6 +219,14 @@ describe('the window of npm start', { tags: 'sample', timeout: 1_200_000 }, () =
     await workbench.closeEditors();
   });
 
+  it('has a live ring that copes now, but not after a failure', async () => {
+    await workbench.openFile('orders.zkring.json');
+    const answer = workbench.webview().locator('.headroom[aria-busy="false"]');
+    await expect.poll(() => answer.innerText()).toMatch(/is at 84%.*is at 10\d%.*Add about/s);
+    await workbench.screenshot('sample-headroom');
+    await workbench.closeEditors();
+  });
+
   it('survives every button of its files', async () => {
     const files = (await readdir(workbench.workspace)).filter((name) => name.endsWith('.json'));
     expect(files.length).toBeGreaterThan(0);
