@@ -6,7 +6,7 @@ import { type MarkedPoint, POINT_SIZE } from './points';
 import { shrinkName } from './ringTexts';
 
 /** The owner's name is this much larger than the other text, if there is room. */
-const OWNER_SCALE = 1.6;
+const OWNER_SCALE = 1.5;
 /** With more points than this, full-size marks would hide the arcs between them. */
 const MAX_LARGE_POINTS = 24;
 

@@ -49,7 +49,7 @@ export function fitName(text: string, { all }: Distribution, width: number): str
 }
 
 /**
- * Fits a name into `width` pixels by shrinking it, and cuts it only if that isn't enough.
+ * Fits a name into `width` pixels by shrinking it or, if no size is small enough, by cutting it.
  * @param largest the preferred `scale`, which is a multiple of the small font size
  * @param phrase adds words to the name, which are never cut
  */
@@ -59,8 +59,11 @@ export function shrinkName(
   width: number,
   { largest = 1, phrase = (text: string) => text } = {},
 ): { readonly text: string; readonly scale: number } {
-  const text = phrase(fitName(name, parts, width / MIN_SCALE - measureWidth(phrase(''))));
-  return { text, scale: Math.max(MIN_SCALE, Math.min(largest, width / measureWidth(text))) };
+  const whole = phrase(name);
+  // A size of its own for each name would look ragged.
+  const scale = [largest, 1, MIN_SCALE].find((it) => it * measureWidth(whole) <= width);
+  if (scale) return { text: whole, scale };
+  return { text: phrase(fitName(name, parts, width - measureWidth(phrase('')))), scale: 1 };
 }
 
 /** The ring's radius, and how far the picture extends from its center, in pixels. */
