@@ -40,12 +40,12 @@ export function listComparedNames({ preset, servers }: PlacedList, other: Placed
  */
 export const isUp = ({ down, weight }: Server): boolean => down !== true && weight !== 0;
 
-/** Gives a joining server that has no weight the median of its peers, which may be far from 1. */
-export function withTypicalWeight(server: Server, peers: readonly Server[]): Server {
+/** Gives each joining server that has no weight the median of its peers, which may be far from 1. */
+export function withTypicalWeight(joining: readonly Server[], peers: readonly Server[]): Server[] {
   const weights = peers.filter(isUp).map(({ weight = 1 }) => weight);
   // The lower median, because a mean of two may not be a whole number.
   const weight = weights.sort((a, b) => a - b)[(weights.length - 1) >> 1] ?? 1;
-  return weight === 1 ? server : { weight, ...server };
+  return joining.map((server) => (weight === 1 ? server : { weight, ...server }));
 }
 
 /**

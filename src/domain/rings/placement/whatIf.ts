@@ -52,7 +52,7 @@ export function applyWhatIf<S extends Server>(
     const typed = parseServerText(text);
     return isProblems(typed) ? [] : typed.filter(({ address }) => !known.has(address));
   });
-  const all = [...servers, ...fresh.map((server) => withTypicalWeight(server, servers))];
+  const all = [...servers, ...withTypicalWeight(fresh, servers)];
   const names = new Set(all.map(nameOf));
   /** Looks up a server by name, then by address unless that address is some server's name. */
   const find = <T>(changes: ReadonlyMap<string, T>, server: Server): T | undefined =>

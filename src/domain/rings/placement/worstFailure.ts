@@ -106,7 +106,8 @@ function estimateFailures(
   const { hi, lo } = keys ?? lookup.ends;
   const successors = Array.from(loads, () => new Map<number, number>());
   hi.forEach((hash, i) => {
-    const [owner = 0, next = 0] = lookup.walk(hash, lo?.[i] ?? 0);
+    const owner = lookup.find(hash, lo?.[i] ?? 0);
+    const next = lookup.nextOwner(hash, lo?.[i] ?? 0);
     const share = keys?.shares[i] ?? lookup.positionOf((hash - (hi.at(i - 1) ?? 0)) >>> 0);
     successors[owner]?.set(next, (successors[owner].get(next) ?? loads[next] ?? 0) + share);
   });

@@ -123,6 +123,21 @@ export class HashRing implements HashLookup {
     }
   }
 
+  /** Returns the second server of `walk`, or -1. It is much faster, for passes over all keys. */
+  nextOwner(hi: number, lo: number): number {
+    const { owners } = this.ends;
+    const arc = this.indexOf(hi, lo);
+    const ahead = findOtherOwner(owners, arc, 1);
+    if (ahead < 0 || this.search !== 'nearest') return owners[ahead] ?? -1;
+    const back = findOtherOwner(owners, arc, -1);
+    const points = this.points.hi;
+    // If the last point's arc wraps around, it is the first of the ends.
+    const rotation = (this.ends.hi[0] ?? 0) < (points[0] ?? 0) ? 1 : 0;
+    const distanceBack = (hi - (points.at(back - rotation) ?? 0)) >>> 0;
+    const distanceAhead = ((points.at(ahead - rotation) ?? 0) - hi) >>> 0;
+    return owners[distanceBack <= distanceAhead ? back : ahead] ?? -1;
+  }
+
   *#onwards(hi: number, lo: number): Generator<number> {
     const { length } = this.points.hi;
     const first = this.pointOf(hi, lo);
@@ -153,6 +168,16 @@ export class HashRing implements HashLookup {
       }
     }
   }
+}
+
+/** Returns the index of the closest arc in this direction that another server owns, or -1. */
+function findOtherOwner(owners: Uint16Array, arc: number, direction: 1 | -1): number {
+  const { length } = owners;
+  for (let step = 1; step < length; step++) {
+    const index = (arc + length + step * direction) % length;
+    if (owners[index] !== owners[arc] && owners[index] !== NO_OWNER) return index;
+  }
+  return -1;
 }
 
 /** Counts the points at position 0. */

@@ -41,7 +41,7 @@ describe('Maglev', () => {
 describe('a server that joins without a weight', () => {
   it("doesn't inherit the weight of drained servers", () => {
     const peers = servers(3, (i) => (i === 0 ? 100 : 0));
-    expect(withTypicalWeight({ address: 'new:1' }, peers).weight).toBe(100);
+    expect(withTypicalWeight([{ address: 'new:1' }], peers)[0]?.weight).toBe(100);
   });
 });
 
