@@ -1,25 +1,18 @@
-import { createRequire } from 'node:module';
-import { join } from 'node:path';
-import { build } from 'esbuild';
 import { expect, it } from 'vitest';
 import type * as Ours from '../../src/domain/rings/placement/createPlacement';
 import { cpuMs } from '../tools/cpuTime';
 import { ensureHashRing } from '../tools/placement/hashRing.mjs';
+import { importBundled } from './bundle';
 import { inTurns, record } from './measure';
 
 const SERVERS = Array.from({ length: 1_000 }, (_, i) => `10.0.${i >> 8}.${i & 255}:11212`);
 const KEYS = Array.from({ length: 100_000 }, (_, i) => `session:${i * 7919}:profile`);
 
-/** Bundles our code as the product does, because Vitest slows every call across modules. */
-async function bundlePlacement(): Promise<typeof Ours> {
-  const outfile = join(import.meta.dirname, '../output/placement.cjs');
-  const entry = join(import.meta.dirname, '../../src/domain/rings/placement/createPlacement.ts');
-  await build({ entryPoints: [entry], outfile, bundle: true, platform: 'node' });
-  return createRequire(import.meta.url)(outfile) as typeof Ours;
-}
-
 it('builds a ring and places keys, with the same result as npm’s hashring', async () => {
-  const [{ createPlacement }, HashRing] = await Promise.all([bundlePlacement(), ensureHashRing()]);
+  const [{ createPlacement }, HashRing] = await Promise.all([
+    importBundled<typeof Ours>('domain/rings/placement/createPlacement'),
+    ensureHashRing(),
+  ]);
   const members = SERVERS.map((address) => ({ address }));
   const buildOurs = () => createPlacement('hashring-npm', members, {});
   const builds = await inTurns(5, {

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import type { RingChoices } from '../../src/domain/rings/choices';
-import { inTurns, record } from './measure';
+import { inTurns, median, record } from './measure';
 import { openRingPage } from './ringPage';
 
 const createChoices = (servers: number): RingChoices => ({
@@ -45,8 +45,19 @@ const HOVER = `(async () => {
   return times.reduce((sum, time) => sum + time) / times.length;
 })()`;
 
-async function openRing(servers: number) {
-  const ring = await openRingPage(createChoices(servers));
+/** Times a keystroke in the key field until the page is idle again. */
+const TYPE = `(async () => {
+  const start = performance.now();
+  const field = document.querySelector('#key');
+  field.value += 'a';
+  field.dispatchEvent(new InputEvent('input', { bubbles: true }));
+  await new Promise((resolve) => setTimeout(resolve));
+  document.body.offsetHeight;
+  return performance.now() - start;
+})()`;
+
+async function openRing(servers: number, choices: Partial<RingChoices> = {}) {
+  const ring = await openRingPage({ ...createChoices(servers), ...choices });
   onTestFinished(ring.close);
   await expect.poll(() => ring.last('snapshot')).toBeDefined();
   await ring.put('shown', ring.last('snapshot'));
@@ -70,4 +81,19 @@ it('draws 160,000 virtual nodes nearly as fast as 1,600', async () => {
     const what = `ring page: ${action} 1,000 servers with 100,000 keys`;
     record({ ...times, what, unit: 'ms', against: '10 servers', target: 10 });
   }
+});
+
+it('takes input while it searches for the number of servers to add', async () => {
+  const page = await openRing(1_000, { rates: { requests: 350_000, capacity: 500 } });
+  const answer = page.locator('.headroom');
+  const during: number[] = [];
+  while ((await answer.getAttribute('aria-busy')) === 'true') {
+    during.push(await page.evaluate<number>(TYPE));
+  }
+  expect(await answer.textContent()).toContain('Add about');
+  // A search that blocked the page would let one keystroke through, at its end.
+  expect(during.length).toBeGreaterThan(1);
+  const { theirs } = await inTurns(15, { theirs: () => page.evaluate<number>(TYPE) });
+  const what = 'ring page: a keystroke during the search for headroom';
+  record({ what, unit: 'ms', ours: median(during), against: 'after it', theirs, target: 2 });
 });
