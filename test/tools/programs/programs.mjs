@@ -121,13 +121,19 @@ export const PROGRAMS = {
       'placement/haproxy',
       'campaign/lab',
       'poolFailover.test',
+      'overload.long.test',
       'configConsumers.test: prox',
     ],
   },
   nginx: {
     find: onPath('nginx'),
     debian: 'nginx',
-    usedBy: ['placement/nginx', 'poolFailover.test', 'configConsumers.test: prox'],
+    usedBy: [
+      'placement/nginx',
+      'poolFailover.test',
+      'overload.long.test',
+      'configConsumers.test: prox',
+    ],
   },
   twemproxy: {
     find: onPath('nutcracker'),
