@@ -10,7 +10,7 @@ import {
 } from '../../src/domain/rings/headroom';
 import { nameOf } from '../../src/domain/rings/placement/members';
 import type { Server } from '../../src/domain/rings/placement/types';
-import type { WhatIf } from '../../src/domain/rings/placement/whatIf';
+import { isEmptyWhatIf, type WhatIf } from '../../src/domain/rings/placement/whatIf';
 import { classifyUtilization, completeRates, type RingRates } from '../../src/domain/rings/rates';
 import { displayName } from '../../src/domain/znodes/displayName';
 import type { RingSnapshot } from '../../src/protocol/ring';
@@ -133,8 +133,9 @@ function Answer({ answer, isCurrent, preview }: AnswerProps) {
   const label = (wanted: Server): string =>
     parts.all.find(({ server }) => server.address === nameOf(wanted))?.name ??
     displayName(nameOf(wanted));
-  const text = describeRingHeadroom(answer, label);
   const preset = snapshot.presets.find(({ id }) => id === shownPlacement(snapshot)?.preset);
+  const { failsOver } = snapshot;
+  const text = describeRingHeadroom(answer, label, { preset, failsOver });
   const button = (id: string, next: WhatIf) => (
     <Button
       id={id}
@@ -148,16 +149,21 @@ function Answer({ answer, isCurrent, preview }: AnswerProps) {
   );
   return (
     <>
+      {!isEmptyWhatIf(whatIf) && <p>{l10n.t('After the previewed changes:')}</p>}
       <UtilizationSymbol utilization={busiest.utilization} />
       <p>{text.busiest}</p>
-      <UtilizationSymbol utilization={worstFailure.utilization} />
+      {failsOver === false ? (
+        <ToneSymbol tone="error" />
+      ) : (
+        <UtilizationSymbol utilization={worstFailure.utilization} />
+      )}
       <p>
         <span id="preview-failure-text">{text.worstFailure}</span>{' '}
-        {preset?.failover && <span class="note">{preset.failover} </span>}
+        {text.condition && <span class="note">{text.condition} </span>}
         {button('preview-failure', withItem(whatIf, 'drained', nameOf(worstFailure.failed)))}
       </p>
       <p>
-        <strong id="preview-more-text">{text.remedy}</strong>{' '}
+        <strong id="preview-more-text">{text.conclusion}</strong>{' '}
         {remedy?.kind === 'add' &&
           button('preview-more', { ...whatIf, added: [...whatIf.added, ...remedy.added] })}
       </p>

@@ -68,11 +68,12 @@ export function reportHeadroom(
   if ('reason' in answer) return unknown(describeUnknownHeadroom(answer));
   const { verdict, busiest, worstFailure, remedy } = answer;
   const label = (server: Server): string => nameIn(preset, server);
-  const text = describeRingHeadroom(answer, label);
+  const failsOver = facts?.failsOver;
+  const text = describeRingHeadroom(answer, label, { preset, failsOver });
   const count = remedy?.kind === 'add' ? remedy.added.length : null;
   return {
     ...rates,
-    verdict,
+    verdict: failsOver === false ? 'noFailover' : verdict,
     busiest: { ...busiest, server: label(busiest.server) },
     worstFailure: {
       ...worstFailure,
@@ -82,8 +83,8 @@ export function reportHeadroom(
     serversToAdd: remedy ? count : 0,
     lines: [
       text.busiest,
-      sentences(text.worstFailure, preset.failover),
-      text.remedy,
+      sentences(text.worstFailure, text.condition),
+      text.conclusion,
       text.assumption,
     ],
   };

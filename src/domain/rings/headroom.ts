@@ -1,6 +1,7 @@
 /** Answers "Are these servers enough?" for the ring page and `zkw`, on the real ring and keys. */
 
 import * as l10n from '../../base/l10n';
+import { sentences } from '../common/joinText';
 import { formatCount } from '../common/numbers';
 import { isProblems } from '../common/problem';
 import { MAX_MEMBERS } from './discovery/applicationRing';
@@ -27,6 +28,7 @@ import {
   UTILIZATION_GOAL,
   type UtilizationLevel,
 } from './rates';
+import type { RingFacts } from './ringFacts';
 
 /**
  * The servers that really join have other names than ours, and so other points. A count must
@@ -230,7 +232,16 @@ function inventNames({ servers }: Placement, prefix: string, count: number): str
 export function describeRingHeadroom(
   { busiest, worstFailure, remedy, keys }: RingHeadroom,
   label: (server: Server) => string,
+  { preset, failsOver }: { readonly preset: Preset | undefined } & Pick<RingFacts, 'failsOver'>,
 ) {
+  // No number of servers is enough while the proxy keeps using a dead one.
+  const conclusion =
+    failsOver === false
+      ? sentences(
+          l10n.t('This pool has no failover, so a dead server still gets its requests.'),
+          remedy && describeRemedy(remedy),
+        )
+      : describeRemedy(remedy);
   return {
     busiest: l10n.t(
       'The busiest, {0}, is at {1}.',
@@ -243,7 +254,8 @@ export function describeRingHeadroom(
       label(worstFailure.server),
       sharePercent(worstFailure.utilization),
     ),
-    remedy: describeRemedy(remedy),
+    condition: failsOver ? undefined : preset?.failover,
+    conclusion,
     assumption:
       keys > 0
         ? l10n.t(

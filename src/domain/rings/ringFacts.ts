@@ -11,6 +11,8 @@ export interface RingFacts extends ApplicationFacts {
   readonly members: readonly Server[] | undefined;
   /** Whether the source is the program's own configuration file. */
   readonly isPool?: boolean;
+  /** See `PoolRing.failsOver`. */
+  readonly failsOver?: boolean | undefined;
   /** The format of the children, if the servers are registered in ZooKeeper. */
   readonly kind?: MembershipKind | undefined;
   /** The pool's current version, when `members` comes from the last commit. */
@@ -18,13 +20,20 @@ export interface RingFacts extends ApplicationFacts {
 }
 
 /** Returns the facts of a pool in a configuration file. */
-export function toPoolFacts({ preset, options, servers, warnings }: PoolRing): RingFacts {
+export function toPoolFacts({
+  preset,
+  options,
+  servers,
+  failsOver,
+  warnings,
+}: PoolRing): RingFacts {
   const textsAt = (wanted: PoolWarning['level']): string[] =>
     warnings.filter(({ level }) => level === wanted).map(({ text }) => text);
   const assumptions = textsAt('assumption');
   return {
     members: servers,
     isPool: true,
+    failsOver,
     program: { preset, options },
     basis:
       assumptions.length > 0

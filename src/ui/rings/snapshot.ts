@@ -71,8 +71,10 @@ export function buildSnapshot(state: SnapshotInput, context: SnapshotContext): R
     .slice(0, MAX_PROBLEMS)
     .map(({ child, reason }) => l10n.t('{0}: {1}', displayName(child, 80), reason));
   const source = describeSource(choices.members, context);
+  const { hashOverride, failsOver } = feed.next ? toPoolFacts(feed.next) : feed;
   // A drain also previews a failure, which some proxies route around only with a setting.
-  const failover = choices.whatIf.drained?.length ? result?.after?.preset.failover : undefined;
+  const failover =
+    choices.whatIf.drained?.length && !failsOver ? result?.after?.preset.failover : undefined;
   const caveats = [
     ...(note === '' ? [] : [note]),
     ...describeSkipped(feed.members ?? [], feed.kind ? feed.problems : []),
@@ -111,7 +113,8 @@ export function buildSnapshot(state: SnapshotInput, context: SnapshotContext): R
     keyPrompt: isAssigned || id === feed.program?.preset ? feed.keyPrompt : undefined,
     isAssigned,
     isGuess: isGuessedPreset(choices, feed),
-    hashOverride: (feed.next ? toPoolFacts(feed.next) : feed).hashOverride,
+    hashOverride,
+    failsOver,
     isWeighted: other?.weighted ?? false,
     presets: [...offered].map((one) => ({ ...one, ...labelPreset(one) })),
     compared: result ? listComparedPresets(feed, result.after ?? result.now) : [],

@@ -31,6 +31,17 @@ const haproxy = (setting: string, second = ''): string =>
   `backend web\n balance uri\n hash-type consistent\n ${setting}\n server a 10.0.0.1:80\n server b 10.0.0.2:80 ${second}\n`;
 const nginx = (method: string, second = ''): string =>
   `upstream web { ${method}; server unix:/a.sock; server unix:/b.sock ${second}; }`;
+const envoy = (setting: string): string => `static_resources:
+  clusters:
+  - name: web
+    lb_policy: RING_HASH
+    ${setting}
+    load_assignment:
+      endpoints:
+      - lb_endpoints:
+        - endpoint: { address: { socket_address: { address: 10.0.0.1, port_value: 80 } } }
+        - endpoint: { address: { socket_address: { address: 10.0.0.2, port_value: 80 } } }
+`;
 const CONSISTENT = 'hash $request_uri consistent';
 
 describe('zkw ring shares with rates', () => {
@@ -70,6 +81,26 @@ describe('zkw ring shares with rates', () => {
       verdict: 'unknown',
       lines: [expect.stringContaining(reason)],
     });
+  });
+
+  it.each([
+    ['HAProxy', (it: string) => `defaults\n mode http\n${haproxy(it)}`, 'default-server check'],
+    [
+      'twemproxy',
+      (it: string) => `web:\n  listen: a:1\n  ${it}\n  servers:\n  - b:1:1\n  - c:1:1\n`,
+      'auto_eject_hosts: true',
+    ],
+    ['Envoy', envoy, 'outlier_detection: {}'],
+  ])('says "enough" only if the file has %s fail over', async (_, write, setting) => {
+    const ask = async (pool: string) =>
+      headroomIn(await zkw('shares', { pool }, '--requests', '1', '--capacity', '9', '--json'));
+    const without = await ask(write(''));
+    expect(without.verdict).toBe('noFailover');
+    expect(without.lines.join()).toMatch(/Only with .*has no failover/);
+    expect(without.lines.join()).not.toContain('Enough');
+    const { verdict, lines } = await ask(write(setting));
+    expect(verdict).toBe('enough');
+    expect(lines.join()).not.toContain('Only with');
   });
 
   it('gives no verdict for replicas', async () => {

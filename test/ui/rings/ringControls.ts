@@ -104,7 +104,7 @@ export const ringControls = (scene: () => Scene) =>
       await page().locator('.magnifier').waitFor();
       const { words, controls } = await measureFirstScreen(workbench);
       expect(words).toBeLessThanOrEqual(130);
-      expect(controls).toBeLessThanOrEqual(26);
+      expect(controls).toBeLessThanOrEqual(27);
       await checkLayout(workbench, 'ring');
     });
 

@@ -24,6 +24,7 @@ export const ringHeadroom = (scene: () => Scene) =>
       page().locator('.headroom[aria-busy="false"]', { hasText }).waitFor();
     const usePattern = async (pattern: string): Promise<void> => {
       await toggle('keys');
+      await page().locator('#key-source').selectOption('pattern');
       await page().locator('#key-pattern').fill(pattern);
       await scene().workbench.page.keyboard.press('Enter');
     };
@@ -60,6 +61,7 @@ export const ringHeadroom = (scene: () => Scene) =>
 
       await page().locator('#preview-failure').click();
       await answer(`The busiest, server3, is at ${worstPercent(servers)}%.`);
+      await answer('After the previewed changes:');
       await page().getByRole('button', { name: 'Undo server1 drained' }).click();
 
       await kazoo.create('/backends/server4');

@@ -36,7 +36,7 @@ import {
   type ProgramPlacement,
 } from './applicationRing';
 import { describeReleases, hashingOf, isDubbo2, releaseOf } from './dubboReleases';
-import { listBypasses, listRoutingDoubts } from './dubboRouting';
+import { findRoutingDoubts } from './dubboRouting';
 import { parseMembers, type RegisteredServer } from './parse';
 
 /** Every rule is tested against every provider, on the extension host. */
@@ -102,8 +102,9 @@ export async function readDubboRing(
   const weightless = providers.filter((url) => parameterOf(url, 'weight') === '0');
   const { nodes } = balancing;
   const consumers = listCallers(registry, calls);
+  const routing = await findRoutingDoubts(tree, { service, registered, providers, consumers });
   const doubts = facts(
-    ...(await listRoutingDoubts(tree, { service, registered, providers, consumers })),
+    ...routing.texts,
     describeCallerDoubt(calls, consumers),
     (Math.max(allNames.length, consumerNames.length) > MAX_MEMBERS || tree.unreadable.length > 0) &&
       l10n.t('Only part of the registry was read.'),
@@ -125,7 +126,7 @@ export async function readDubboRing(
     ...ring,
     program,
     basis: combine([...doubts.map(assume), ...(isHashed ? [release] : []), basis]),
-    hashOverride: findHashOverride(balancing, providers, consumers),
+    hashOverride: findHashOverride(balancing, consumers, routing.unapplied),
     keyPrompt: promptForArguments(balancing),
     caveats: facts(
       allNames.length > names.length &&
@@ -157,14 +158,13 @@ export async function readDubboRing(
 
 function findHashOverride(
   { loadbalance = 'random' }: Balancing,
-  providers: readonly ServiceUrl[],
   consumers: readonly ServiceUrl[],
+  [unapplied]: readonly string[],
 ): string | undefined {
   if (loadbalance !== CONSISTENT_HASH) return shorten(`loadbalance=${loadbalance}`);
   const bounded = consumers.map(releaseOf).find((release) => hashingOf(release) === 'bounded');
   if (bounded !== undefined) return `Dubbo ${bounded}`;
-  const [bypass] = [...consumers, ...providers].flatMap(listBypasses);
-  return bypass && shorten(bypass);
+  return unapplied && displayName(unapplied, 200);
 }
 
 const MAX_METHODS = 20;

@@ -24,22 +24,23 @@ interface Parties {
 }
 
 /**
- * Returns a sentence for each reason why the ring may be wrong. Znodes that can't be read are left
- * in `tree.unreadable`.
+ * Returns a sentence for each reason why the ring may be wrong, and the rules and settings that it
+ * doesn't apply. Znodes that can't be read are left in `tree.unreadable`.
  */
-export async function listRoutingDoubts(
+export async function findRoutingDoubts(
   tree: ApplicationTree,
   parties: Parties,
-): Promise<string[]> {
+): Promise<{ texts: string[]; unapplied: string[] }> {
   const differences = await tree.attempt(() => compareInstances(tree, parties));
   const rules = await tree.attempt(() => listRules(tree, parties));
   const settings = [...parties.consumers, ...parties.providers].flatMap(listUnappliedSettings);
   const unapplied = [...(rules ?? []), ...settings];
-  return facts(
+  const texts = facts(
     ...(differences ?? []),
     unapplied.length > 0 &&
       l10n.t('These rules or settings may change the ring: {0}.', listNames(unapplied, 3, 200)),
   );
+  return { texts, unapplied };
 }
 
 /**
@@ -113,15 +114,9 @@ const BYPASSES = new Map([
   ['router', /^default$/],
 ]);
 
-function listUnappliedSettings(url: ServiceUrl): string[] {
-  const { parameters } = url;
+function listUnappliedSettings({ parameters }: ServiceUrl): string[] {
   // A simplified URL leaves out most parameters, including `hash.nodes`.
   if (parameters.has('dubbo') && !parameters.has('interface')) return ['simplified=true'];
-  return listBypasses(url);
-}
-
-/** Lists a URL's parameters that can bypass load balancing, such as `sticky=true`. */
-export function listBypasses({ parameters }: ServiceUrl): string[] {
   return [...parameters]
     .filter(([name, value]) => BYPASSES.get(name.replace(/^[^.]*\./, ''))?.test(value) === false)
     .map((parameter) => parameter.join('='));

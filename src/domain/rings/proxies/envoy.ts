@@ -131,7 +131,13 @@ function toRing(
     ...keys.warnings,
   );
   const options = { ...readOptions(policy), ...(keys.policy && { hash_policy: keys.policy }) };
-  return { preset, options, servers, warnings };
+  return { preset, options, servers, failsOver: detectsFailures(cluster), warnings };
+}
+
+/** Returns undefined if that is up to a control plane or to DNS. */
+function detectsFailures(cluster: YamlNode): boolean | undefined {
+  if (protoAt(cluster, 'health_checks') ?? protoAt(cluster, 'outlier_detection')) return true;
+  return /^static$/i.test(protoAt(cluster, 'type')?.text ?? 'static') ? false : undefined;
 }
 
 const NOT_HASHED = /round_?robin|least_?request|random|original_?dst/i;

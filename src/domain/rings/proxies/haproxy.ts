@@ -250,6 +250,15 @@ function findReason({ settings, servers, isTemplate, hasDefaults }: Backend): No
 const describeMissingDefaults = (): string =>
   l10n.t('A defaults section in another file could change how it balances.');
 
+/** Returns undefined if a `default-server` line in another file may turn them on. */
+function hasHealthChecks({ servers, hasDefaults }: Backend): boolean | undefined {
+  const enabled = servers.filter(({ disabled }) => !disabled);
+  const primary = enabled.filter(({ backup }) => !backup);
+  const active = primary.length > 0 ? primary : enabled;
+  if (active.every(({ check, track }) => check || track !== undefined)) return true;
+  return hasDefaults ? false : undefined;
+}
+
 function toRing(backend: Backend, listeners: Listeners): RingOrReason {
   const reason = findReason(backend);
   if (reason) return reason;
@@ -262,6 +271,7 @@ function toRing(backend: Backend, listeners: Listeners): RingOrReason {
       balance: settings.get('balance') ?? '',
     },
     servers: toServers(servers, settings.has('allbackups')),
+    failsOver: hasHealthChecks(backend),
     warnings: [...warnAboutServers(backend), ...warnAboutKeys(backend, listeners)],
   };
 }
@@ -392,6 +402,7 @@ interface ServerSettings {
   readonly track?: string;
   disabled?: boolean;
   readonly backup?: boolean;
+  readonly check?: boolean;
   readonly 'agent-check'?: boolean;
 }
 
@@ -411,6 +422,7 @@ function applyKeywords(inherited: ServerSettings, words: readonly string[]): Ser
     const word = words[i] ?? '';
     if (word === 'disabled' || word === 'enabled') settings.disabled = word === 'disabled';
     if (word === 'backup' || word === 'no-backup') settings.backup = word === 'backup';
+    if (word === 'check' || word === 'no-check') settings.check = word === 'check';
     if (word.endsWith('agent-check')) settings['agent-check'] = word === 'agent-check';
     if (FLAG_KEYWORDS.test(word)) continue;
     const value = words[++i] ?? '';

@@ -62,13 +62,14 @@ function toRing(pool: YamlNode, list: readonly YamlNode[], isFork: boolean): Rin
     const value = nodeAt(pool, name)?.text;
     return value === undefined ? [] : [[name, value] as const];
   });
+  const failsOver = nodeAt(pool, 'auto_eject_hosts')?.text === 'true';
   return {
     preset: preset.id,
     options: Object.fromEntries(options),
     servers,
+    failsOver,
     warnings: listWarnings(
-      nodeAt(pool, 'auto_eject_hosts')?.text === 'true' &&
-        l10n.t("auto_eject_hosts moves a server's keys while it is not responding."),
+      failsOver && l10n.t("auto_eject_hosts moves a server's keys while it is not responding."),
       isFork &&
         asAssumption(
           l10n.t('This file is for a fork of twemproxy, which may place keys differently.'),

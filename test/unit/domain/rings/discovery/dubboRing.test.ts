@@ -40,6 +40,12 @@ describe('the ring of Dubbo providers', () => {
     expect(ring.keyPrompt).toContain('arguments 0,2');
   });
 
+  it('treats a routing rule as an override of the hash', async () => {
+    const tree = registry([HASH], 'release=3.3.0');
+    register(tree, 'routers', 'condition://0.0.0.0/Orders?rule=x');
+    expect((await read(tree)).hashOverride).toBe(`${SERVICE}/routers`);
+  });
+
   it.each([
     [HASH, 'release=3.3.0', undefined],
     [HASH, 'release=2.7.15', 'Dubbo 2.7.15'],

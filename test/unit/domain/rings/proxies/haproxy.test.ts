@@ -34,6 +34,7 @@ frontend none
     expect(readPools(text, 'haproxy.cfg')).toEqual([
       {
         name: 'first',
+        failsOver: false,
         line: 6,
         preset: 'haproxy-consistent',
         options: { balance: 'uri' },
@@ -59,6 +60,7 @@ frontend none
       expect.objectContaining({ name: 'third', line: 16, options: { balance: 'source' } }),
       {
         name: 'fourth',
+        failsOver: true,
         line: 19,
         preset: 'haproxy-map',
         options: { balance: 'hdr(x-key)' },

@@ -28,6 +28,7 @@ gamma:
     expect(readPools(text, 'nutcracker.yml')).toEqual([
       {
         name: 'alpha',
+        failsOver: false,
         line: 2,
         preset: 'twemproxy-ketama',
         options: { hash: 'murmur', hash_tag: '{}' },
