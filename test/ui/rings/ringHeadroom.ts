@@ -54,7 +54,7 @@ export const ringHeadroom = (scene: () => Scene) =>
 
       await workbench.page.keyboard.type('x');
       await page().locator('#rate-capacity-problem', { hasText: 'Enter a rate' }).waitFor();
-      await answer(/^$/);
+      expect(await page().locator('.headroom').textContent()).toBe('');
       await page().getByText('Capacity used').waitFor({ state: 'detached' });
       await workbench.page.keyboard.press('Backspace');
       await answer('Add about 3 more');
