@@ -64,6 +64,8 @@ export interface RingHeadroom {
   readonly remedy: Remedy | undefined;
   /** The number of keys that stand for the traffic, or 0 if the hash space does. */
   readonly keys: number;
+  /** Whether two servers are on one host, whose failure would be worse than `worstFailure`. */
+  readonly sharesHosts: boolean;
 }
 
 /** Why there is no verdict. It is a code, because the page's worker has no translations. */
@@ -114,7 +116,7 @@ export function findObstacle(conditions: HeadroomConditions): HeadroomObstacle |
   }
   if (hashOverride !== undefined) {
     return unknown(
-      l10n.t('With {0}, requests can bypass the hash, so the load is unknown.', hashOverride),
+      l10n.t('With {0}, the ring doesn’t show each server’s real load.', hashOverride),
     );
   }
   if (keylessShare > MAX_KEYLESS_SHARE) {
@@ -155,7 +157,9 @@ export function* assessHeadroom(
   // With modulo placement, a failure can happen to even out the load.
   const verdict = classifyUtilization(Math.max(busiest.utilization, worstFailure.utilization));
   const remedy = verdict === 'enough' ? undefined : yield* findRemedy(placement, rates, keys);
-  return { verdict, busiest, worstFailure, remedy, keys: traffic?.count ?? 0 };
+  const hosts = new Set(placement.members.map(({ server }) => server.address.replace(/:\d+$/, '')));
+  const sharesHosts = hosts.size < placement.members.length;
+  return { verdict, busiest, worstFailure, remedy, sharesHosts, keys: traffic?.count ?? 0 };
 }
 
 /** Runs `assessHeadroom` to its end. */
@@ -230,7 +234,7 @@ function inventNames({ servers }: Placement, prefix: string, count: number): str
  * @param label returns a server's name for display
  */
 export function describeRingHeadroom(
-  { busiest, worstFailure, remedy, keys }: RingHeadroom,
+  { busiest, worstFailure, remedy, keys, sharesHosts }: RingHeadroom,
   label: (server: Server) => string,
   { preset, failsOver }: { readonly preset: Preset | undefined } & Pick<RingFacts, 'failsOver'>,
 ) {
@@ -256,13 +260,15 @@ export function describeRingHeadroom(
     ),
     condition: failsOver ? undefined : preset?.failover,
     conclusion,
-    assumption:
+    assumption: sentences(
       keys > 0
         ? l10n.t(
             'Assumes that the loaded keys ({0}) are all of the traffic. A small sample overstates the load.',
             formatCount(keys),
           )
         : l10n.t('Assumes many keys, all equally busy. Load yours to check.'),
+      sharesHosts ? l10n.t('Some servers share a host, whose failure would take them all.') : '',
+    ),
   };
 }
 

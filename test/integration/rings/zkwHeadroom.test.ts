@@ -70,6 +70,7 @@ describe('zkw ring shares with rates', () => {
     ['With hash-balance-factor', { pool: haproxy('hash-balance-factor 150') }],
     ['With cookie', { pool: haproxy('cookie SRV insert') }],
     ['With stick', { pool: haproxy('stick on src') }],
+    ['With server-template', { pool: haproxy('server-template c 16 web:80') }],
     ['With max_conns', { pool: nginx(CONSISTENT, 'max_conns=5') }],
     ['different weights', { pool: haproxy('', 'weight 2') }],
     ['Only one server', { pool: haproxy('', 'backup') }],
@@ -109,6 +110,7 @@ describe('zkw ring shares with rates', () => {
 
   it.each([
     ['at 200%. Only with health checks.', { pool: haproxy('hash-type map-based') }],
+    ['share a host', { pool: haproxy('server c 10.0.0.1:81') }],
     ['Add about', { pool: nginx(CONSISTENT) }],
     ['One key alone takes 150%', { pool: haproxy(''), keys: '/a?1\n/a?2\n/a?3\n/b\n' }],
   ])('says "%s"', async (text, files) => {

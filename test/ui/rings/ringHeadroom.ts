@@ -98,7 +98,7 @@ export const ringHeadroom = (scene: () => Scene) =>
     longIt('saves the rates in a ring file, and dims figures until they are current', async () => {
       const { workbench } = scene();
       const file = join(workbench.workspace, 'rates.zkring.json');
-      const members = { servers: [...'ABCD'].map((address) => ({ address })) };
+      const members = { servers: ['A', 'B', 'C', 'D'].map((address) => ({ address })) };
       await writeFile(file, JSON.stringify({ members, rates: { requests: 100, capacity: 100 } }));
       await workbench.openFile('rates.zkring.json');
       await answer('Enough to stay');

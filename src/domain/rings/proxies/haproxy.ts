@@ -255,7 +255,7 @@ function hasHealthChecks({ servers, hasDefaults }: Backend): boolean | undefined
   const enabled = servers.filter(({ disabled }) => !disabled);
   const primary = enabled.filter(({ backup }) => !backup);
   const active = primary.length > 0 ? primary : enabled;
-  if (active.every(({ check, track }) => check || track !== undefined)) return true;
+  if (active.every(({ check, track }) => check === true || track !== undefined)) return true;
   return hasDefaults ? false : undefined;
 }
 
@@ -304,12 +304,15 @@ function warnAboutServers({
       ),
     ...OVERRIDES.map((keyword) => settings.has(keyword) && overridesHash(keyword)),
     isSet('hash-preserve-affinity', 'always') && overridesHash('hash-preserve-affinity'),
-    (settings.has('server-template') || servers.some(mayLackAddress)) &&
-      asAssumption(
+    (settings.has('server-template') || servers.some(mayLackAddress)) && {
+      ...asAssumption(
         l10n.t(
           'Servers filled in from DNS or at run time get keys only while they have an address. All are shown as up.',
         ),
       ),
+      // A template usually has more slots than there are servers.
+      ...(settings.has('server-template') && { hashOverride: 'server-template' }),
+    },
     isSet('load-server-state-from-file', 'none') && changesAtRunTime('load-server-state-from-file'),
     servers.some((server) => server['agent-check']) && changesAtRunTime('agent-check'),
     isConditional &&

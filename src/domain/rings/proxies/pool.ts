@@ -39,7 +39,7 @@ export interface PoolWarning {
    */
   readonly level: 'assumption' | 'caveat';
   readonly text: string;
-  /** The setting's name, if it lets the load or a session override the hash. */
+  /** The setting's name, if the load, a session or DNS can override the hash's choice. */
   readonly hashOverride?: string;
 }
 
