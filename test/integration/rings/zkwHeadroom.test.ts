@@ -71,6 +71,7 @@ describe('zkw ring shares with rates', () => {
     ['With cookie', { pool: haproxy('cookie SRV insert') }],
     ['With stick', { pool: haproxy('stick on src') }],
     ['With server-template', { pool: haproxy('server-template c 16 web:80') }],
+    ['With option redispatch', { pool: `defaults\n option redispatch\n${haproxy('')}` }],
     ['With max_conns', { pool: nginx(CONSISTENT, 'max_conns=5') }],
     ['different weights', { pool: haproxy('', 'weight 2') }],
     ['Only one server', { pool: haproxy('', 'backup') }],

@@ -65,6 +65,7 @@ const SETTINGS = new Set([
   'mode',
   'server-template',
 ]);
+const OPTIONS = new Set(['allbackups', 'redispatch']);
 const OTHER_SECTIONS =
   /^(?:global|frontend|peers|program|resolvers|userlist|mailers|ring|cache|http-errors|fcgi-app|log-forward|log-profile|crt-store|traces|acme)$/;
 
@@ -134,8 +135,8 @@ function applyLine(
   const [name = '', address = '', ...keywords] = rest;
   if (SETTINGS.has(keyword)) section.settings.set(keyword, rest.join(' '));
   if (keyword === 'balance' && section.servers) section.hasBalance = true;
-  if (keyword === 'option' && name === 'allbackups') section.settings.set(name, '');
-  if (keyword === 'no' && address === 'allbackups') section.settings.delete(address);
+  if (keyword === 'option' && OPTIONS.has(name)) section.settings.set(name, '');
+  if (keyword === 'no' && OPTIONS.has(address)) section.settings.delete(address);
   if (keyword === 'http-request') addRewrite(section.rewrites, name, address);
   if (keyword === 'tcp-request' && address === 'set-src') addRewrite(section.rewrites, address, '');
   if (keyword === 'default-server') section.server = applyKeywords(section.server, rest);
@@ -264,6 +265,9 @@ function toRing(backend: Backend, listeners: Listeners): RingOrReason {
   if (reason) return reason;
   const { settings, servers } = backend;
   const [method, hash, modifier] = settings.get('hash-type')?.split(' ') ?? [];
+  const failsOver = hasHealthChecks(backend);
+  // Retries avoid a dead server too, but don't go where its keys would after a failed check.
+  const onlyRetries = failsOver === false && settings.has('redispatch');
   return {
     preset: method === 'consistent' ? 'haproxy-consistent' : 'haproxy-map',
     options: {
@@ -271,8 +275,12 @@ function toRing(backend: Backend, listeners: Listeners): RingOrReason {
       balance: settings.get('balance') ?? '',
     },
     servers: toServers(servers, settings.has('allbackups')),
-    failsOver: hasHealthChecks(backend),
-    warnings: [...warnAboutServers(backend), ...warnAboutKeys(backend, listeners)],
+    failsOver,
+    warnings: [
+      ...warnAboutServers(backend),
+      ...warnAboutKeys(backend, listeners),
+      ...listWarnings(onlyRetries && overridesHash('option redispatch')),
+    ],
   };
 }
 

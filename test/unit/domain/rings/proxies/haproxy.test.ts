@@ -67,6 +67,7 @@ frontend none
         servers: [1, 2].map((i) => ({ name: `web${i}`, address: 'example.com:80', down: true })),
         warnings: ['from DNS', 'mode http'].map((text) => ({
           level: 'assumption',
+          hashOverride: text === 'from DNS' ? 'server-template' : undefined,
           text: expect.stringContaining(text) as string,
         })),
       },
