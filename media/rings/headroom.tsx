@@ -135,7 +135,8 @@ function Answer({ answer, isCurrent, preview }: AnswerProps) {
     displayName(nameOf(wanted));
   const preset = snapshot.presets.find(({ id }) => id === shownPlacement(snapshot)?.preset);
   const { failsOver } = snapshot;
-  const text = describeRingHeadroom(answer, label, { preset, failsOver });
+  const hasFailed = !!whatIf.drained?.length;
+  const text = describeRingHeadroom(answer, label, { preset, failsOver, hasFailed });
   const button = (id: string, next: WhatIf) => (
     <Button
       id={id}

@@ -73,7 +73,7 @@ export function reportHeadroom(
   const count = remedy?.kind === 'add' ? remedy.added.length : null;
   return {
     ...rates,
-    verdict: failsOver === false ? 'noFailover' : verdict,
+    verdict: failsOver === false && verdict !== 'overloaded' ? 'noFailover' : verdict,
     busiest: { ...busiest, server: label(busiest.server) },
     worstFailure: {
       ...worstFailure,

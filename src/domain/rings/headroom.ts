@@ -54,7 +54,9 @@ interface ServerUtilization {
 type Remedy =
   | { readonly kind: 'add'; readonly added: readonly string[] }
   | { readonly kind: 'hotKey'; readonly utilization: number }
-  | { readonly kind: 'uneven' | 'tooLarge' };
+  /** `tried` is the largest pool that the search considered. */
+  | { readonly kind: 'uneven'; readonly tried: number }
+  | { readonly kind: 'tooLarge' };
 
 export interface RingHeadroom {
   readonly verdict: UtilizationLevel;
@@ -200,7 +202,7 @@ function* findRemedy(placement: Placement, rates: RingRates, keys?: HashedTraffi
     }
     if (isEnough) return { kind: 'add', added };
   }
-  return { kind: 'uneven' };
+  return { kind: 'uneven', tried: MAX_GROWTH * fewest };
 }
 
 /** Whether no server exceeds `maxShare` of the requests, now or after a failure. */
@@ -229,6 +231,12 @@ function inventNames({ servers }: Placement, prefix: string, count: number): str
   return names;
 }
 
+interface FailoverContext extends Pick<RingFacts, 'failsOver'> {
+  readonly preset: Preset | undefined;
+  /** Whether the ring already includes a previewed failure. */
+  readonly hasFailed?: boolean;
+}
+
 /**
  * Puts an answer into sentences.
  * @param label returns a server's name for display
@@ -236,16 +244,16 @@ function inventNames({ servers }: Placement, prefix: string, count: number): str
 export function describeRingHeadroom(
   { busiest, worstFailure, remedy, keys, sharesHosts }: RingHeadroom,
   label: (server: Server) => string,
-  { preset, failsOver }: { readonly preset: Preset | undefined } & Pick<RingFacts, 'failsOver'>,
+  { preset, failsOver, hasFailed = false }: FailoverContext,
 ) {
   // No number of servers is enough while the proxy keeps using a dead one.
   const conclusion =
     failsOver === false
       ? sentences(
           l10n.t('This pool has no failover, so a dead server still gets its requests.'),
-          remedy && describeRemedy(remedy),
+          remedy && describeRemedy(remedy, hasFailed),
         )
-      : describeRemedy(remedy);
+      : describeRemedy(remedy, hasFailed);
   return {
     busiest: l10n.t(
       'The busiest, {0}, is at {1}.',
@@ -272,16 +280,18 @@ export function describeRingHeadroom(
   };
 }
 
-function describeRemedy(remedy: Remedy | undefined): string {
+function describeRemedy(remedy: Remedy | undefined, hasFailed: boolean): string {
+  const when = hasFailed ? l10n.t('after another failure') : l10n.t('after a failure');
   const goal = sharePercent(UTILIZATION_GOAL);
   switch (remedy?.kind) {
     case undefined:
-      return l10n.t('Enough to stay within {0} after a failure.', goal);
+      return l10n.t('Enough to stay within {0} {1}.', goal, when);
     case 'add':
       return l10n.t(
-        'Add about {0} more to stay within {1} after a failure.',
+        'Add about {0} more to stay within {1} {2}.',
         formatCount(remedy.added.length),
         goal,
+        when,
       );
     case 'hotKey':
       return l10n.t(
@@ -289,7 +299,10 @@ function describeRemedy(remedy: Remedy | undefined): string {
         sharePercent(remedy.utilization),
       );
     case 'uneven':
-      return l10n.t('The load is so uneven that tripling the servers may not be enough.');
+      return l10n.t(
+        'The keys spread so unevenly that {0} servers may not be enough.',
+        formatCount(remedy.tried),
+      );
     case 'tooLarge':
       return describeUnknownHeadroom({ reason: 'tooLarge' });
   }

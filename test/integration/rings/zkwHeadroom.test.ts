@@ -100,6 +100,8 @@ describe('zkw ring shares with rates', () => {
     expect(without.verdict).toBe('noFailover');
     expect(without.lines.join()).toMatch(/Only with .*has no failover/);
     expect(without.lines.join()).not.toContain('Enough');
+    const busy = await zkw('shares', { pool: write('') }, ...RATES, '--json');
+    expect(headroomIn(busy).verdict).toBe('overloaded');
     const { verdict, lines } = await ask(write(setting));
     expect(verdict).toBe('enough');
     expect(lines.join()).not.toContain('Only with');
