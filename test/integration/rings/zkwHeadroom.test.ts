@@ -31,6 +31,8 @@ const haproxy = (setting: string, second = ''): string =>
   `backend web\n balance uri\n hash-type consistent\n ${setting}\n server a 10.0.0.1:80\n server b 10.0.0.2:80 ${second}\n`;
 const nginx = (method: string, second = ''): string =>
   `upstream web { ${method}; server unix:/a.sock; server unix:/b.sock ${second}; }`;
+const twemproxy = (setting: string): string =>
+  `web:\n  listen: a:1\n  ${setting}\n  servers:\n  - b:1:1\n  - c:1:1\n`;
 const envoy = (setting: string): string => `static_resources:
   clusters:
   - name: web
@@ -87,11 +89,7 @@ describe('zkw ring shares with rates', () => {
 
   it.each([
     ['HAProxy', (it: string) => `defaults\n mode http\n${haproxy(it)}`, 'default-server check'],
-    [
-      'twemproxy',
-      (it: string) => `web:\n  listen: a:1\n  ${it}\n  servers:\n  - b:1:1\n  - c:1:1\n`,
-      'auto_eject_hosts: true',
-    ],
+    ['twemproxy', twemproxy, 'auto_eject_hosts: true\n  timeout: 400'],
     ['Envoy', envoy, 'outlier_detection: {}'],
   ])('says "enough" only if the file has %s fail over', async (_, write, setting) => {
     const ask = async (pool: string) =>
@@ -114,6 +112,7 @@ describe('zkw ring shares with rates', () => {
   it.each([
     ['at 200%. Only with health checks.', { pool: haproxy('hash-type map-based') }],
     ['share a host', { pool: haproxy('server c 10.0.0.1:81') }],
+    ['and a timeout', { pool: twemproxy('auto_eject_hosts: true') }],
     ['Add about', { pool: nginx(CONSISTENT) }],
     ['One key alone takes 150%', { pool: haproxy(''), keys: '/a?1\n/a?2\n/a?3\n/b\n' }],
   ])('says "%s"', async (text, files) => {

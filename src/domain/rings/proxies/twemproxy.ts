@@ -62,14 +62,16 @@ function toRing(pool: YamlNode, list: readonly YamlNode[], isFork: boolean): Rin
     const value = nodeAt(pool, name)?.text;
     return value === undefined ? [] : [[name, value] as const];
   });
-  const failsOver = nodeAt(pool, 'auto_eject_hosts')?.text === 'true';
+  const ejects = nodeAt(pool, 'auto_eject_hosts')?.text === 'true';
+  // Without a timeout, it ejects a server that refuses connections, but not one that hangs.
+  const failsOver = ejects && !nodeAt(pool, 'timeout') ? undefined : ejects;
   return {
     preset: preset.id,
     options: Object.fromEntries(options),
     servers,
     failsOver,
     warnings: listWarnings(
-      failsOver && l10n.t("auto_eject_hosts moves a server's keys while it is not responding."),
+      ejects && l10n.t("auto_eject_hosts moves a server's keys while it is not responding."),
       isFork &&
         asAssumption(
           l10n.t('This file is for a fork of twemproxy, which may place keys differently.'),
