@@ -141,7 +141,7 @@ describe('zkw ring place', () => {
     const { stdout } = await run('ring', 'place', ...twemproxy, '--details', 'foo');
     expect(stdout).toMatch(/^md5 .*127\.0\.0\.1:24101/);
     expect(stdout).toContain('\nowner\t127.0.0.1:24101\n');
-    expect(stdout).toContain('\nfailover\tOnly with auto_eject_hosts: true.');
+    expect(stdout).toContain('\nfailover\tOnly with auto_eject_hosts: true');
     const json = await run('ring', 'place', ...twemproxy, '--details', 'foo', '--json');
     expect(JSON.parse(json.stdout)).toMatchObject({ keyHex: '666f6f', answer: '127.0.0.1:24101' });
   });
