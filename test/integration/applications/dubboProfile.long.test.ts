@@ -6,10 +6,10 @@ import { eventually, SCENARIO_MS } from './diagnosis';
 import { expectProfileCounts } from './profileCounts';
 
 /** Two applications, each of which uses some of the other's interfaces. */
-const SHAPE = { interfaces: 14, offered: 7, used: 4 };
+const SHAPE = { interfaces: 14, provided: 7, consumed: 4 };
 
 const listInterfaces = (application: number, count: number): string[] =>
-  Array.from({ length: count }, (_, index) => `S${application * SHAPE.offered + index + 1}`);
+  Array.from({ length: count }, (_, index) => `S${application * SHAPE.provided + index + 1}`);
 
 test.for([
   { release: '3.3.6', majorVersion: 3 },
@@ -26,8 +26,8 @@ test.for([
           const node = await DubboNode.start(server.connectString, {
             release,
             application: `shop${application}`,
-            offers: listInterfaces(application, SHAPE.offered),
-            uses: listInterfaces(1 - application, SHAPE.used),
+            offers: listInterfaces(application, SHAPE.provided),
+            uses: listInterfaces(1 - application, SHAPE.consumed),
           });
           onTestFinished(() => node.remove());
           return node;
@@ -35,7 +35,7 @@ test.for([
       );
       // A consumer has subscribed to everything once it can call its providers.
       for (const [application, node] of nodes.entries())
-        for (const name of listInterfaces(1 - application, SHAPE.used))
+        for (const name of listInterfaces(1 - application, SHAPE.consumed))
           await eventually(() => node.call(name, 1));
       const given = { ...SHAPE, instances, largestService: instances / 2, majorVersion };
       await expectProfileCounts(server, dubbo.load(given));

@@ -89,8 +89,8 @@ export const planReport = (scene: () => Pick<Scene, 'workbench'>) =>
     });
 
     longIt('unfolds the pool’s inputs to focus one that is added', async () => {
-      await page().getByRole('combobox', { name: 'Add…' }).selectOption('pool.serverFailures');
-      await page().locator('[name="pool.serverFailures"]:focus').waitFor();
+      await page().getByRole('combobox', { name: 'Add…' }).selectOption('pool.spareServers');
+      await page().locator('[name="pool.spareServers"]:focus').waitFor();
       await workbench.page.locator('.tab.dirty').waitFor();
       await workbench.run('Undo');
       await workbench.page.locator('.tab.dirty').waitFor({ state: 'detached' });
@@ -222,7 +222,7 @@ export const planReport = (scene: () => Pick<Scene, 'workbench'>) =>
       await expect.poll(() => text('h1')).toContain('3.2 TB and 14.4 Gbit/s, on 10 × 8 cores');
       expect(await text('[aria-pressed="true"]:focus')).toMatch(/^10 × 8 cores/);
       await sizes().getByRole('button', { name: 'Enter yours' }).click();
-      await page().locator('[name="pool.instanceTypes[0].slots"]:focus').waitFor();
+      await page().locator('[name="pool.instanceTypes[0].cores"]:focus').waitFor();
       await workbench.page.keyboard.type('4');
       await workbench.page.keyboard.press('Enter');
       await sizes()

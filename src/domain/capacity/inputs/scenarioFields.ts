@@ -53,7 +53,7 @@ export const metadata = {
     l10n.t('Share of operations that create, rename or delete. Each goes to every copy.'),
     0.1,
   ),
-  busyClients: labeled.count(
+  concurrentClients: labeled.count(
     l10n.t('Concurrent clients'),
     l10n.t('Concurrent clients, each running one operation at a time.'),
     { max: 100_000, typical: [10, 2000], example: 200 },
@@ -257,7 +257,7 @@ const queue = {
     { unit: BYTES, min: 1, max: MAX_ITEM, typical: [100, 100_000], example: 1000 },
     l10n.t('What is the average message size?'),
   ),
-  burstFactor: labeled.real(
+  peakFactor: labeled.real(
     l10n.t('Peak-to-average load ratio'),
     l10n.t('Burst as a multiple of the average.'),
     {
@@ -320,7 +320,7 @@ const queue = {
     l10n.t('Longest outage of all consumers to absorb.'),
     { unit: SECONDS, max: 1e7, default: 600 },
   ),
-  drainGoalSeconds: labeled.real(
+  catchUpGoalSeconds: labeled.real(
     l10n.t('Time to catch up after an outage'),
     l10n.t("Time allowed to clear that outage's backlog."),
     { unit: SECONDS, min: 1, max: 1e8, default: 3600 },

@@ -94,7 +94,7 @@ function describeTooFewCopies({ uses, pool }: PlanInput, { order }: Evaluation):
   if (!order?.chosen || uses.cache) return '';
   const { copies, quorum = 1 } = order.demand.storage;
   const fatal = copies - quorum + 1;
-  if (pool.serverFailures < fatal) return '';
+  if (pool.spareServers < fatal) return '';
   return l10n.t(
     'Spares only take over load. With {0}, losing {1} can make data unavailable. Add replicas.',
     copiesText(copies),

@@ -2,10 +2,10 @@ import { isObject } from '../../../base/json';
 import type { Field } from '../../common/fields/fields';
 import { PLAN_FIELD } from '../inputs/inputFields';
 
-/** The path to a value in a document, such as `['pool', 'instanceTypes', 0, 'slots']`. */
+/** The path to a value in a document, such as `['pool', 'instanceTypes', 0, 'cores']`. */
 export type FieldPath = readonly (string | number)[];
 
-/** Formats a path the way problems report it, such as `pool.instanceTypes[0].slots`. */
+/** Formats a path the way problems report it, such as `pool.instanceTypes[0].cores`. */
 export function pathText(path: FieldPath): string {
   return path.reduce<string>(
     (text, step) =>

@@ -33,8 +33,8 @@ export function reportOrder(order: PoolOrder, report: PlanReportBuilder): void {
     type,
     size: { servers, binding },
   } of order.offers) {
-    report.add(`pool.serversWithCores.${type.slots}`, servers, '1', {
-      label: l10n.t('Servers with {0}', describeCores(type.slots)),
+    report.add(`pool.serversWithCores.${type.cores}`, servers, '1', {
+      label: l10n.t('Servers with {0}', describeCores(type.cores)),
       because: explainAt(order, l10n.t('limited by {0}: {1}', binding.name, binding.because)),
     });
   }
@@ -53,7 +53,7 @@ export function reportPool(
   const after = poolState(load, survivors);
   const all = poolState(load, servers);
   const hotServers = Math.min(load.hottestKeyCopies, survivors);
-  const capacity = load.utilizationGoal * type.slots * type.requestsPerSecond;
+  const capacity = load.utilizationGoal * type.cores * type.requestsPerCore;
   report
     .add('pool.requestsPerSecond', load.lambda, '1/s', {
       label: l10n.t('Requests at peak'),
@@ -79,8 +79,8 @@ export function reportPool(
       because: l10n.t(
         'utilization × cores × rate per core: {0} × {1} × {2}/s',
         load.utilizationGoal,
-        type.slots,
-        short(type.requestsPerSecond),
+        type.cores,
+        short(type.requestsPerCore),
       ),
     })
     .add('pool.imbalance', after.imbalance, '1', {
@@ -185,9 +185,9 @@ function noteHotKeyCopies({ load, size }: PoolChoice, report: PlanReportBuilder)
   );
 }
 
-function describeFailures({ serverFailures, survivesZoneLoss, zones }: PoolInput): string {
+function describeFailures({ spareServers, survivesZoneLoss, zones }: PoolInput): string {
   const failed =
-    serverFailures === 1 ? l10n.t('after 1 failure') : l10n.t('after {0} failures', serverFailures);
+    spareServers === 1 ? l10n.t('after 1 failure') : l10n.t('after {0} failures', spareServers);
   return survivesZoneLoss ? l10n.t('{0} or the loss of one of {1} zones', failed, zones) : failed;
 }
 

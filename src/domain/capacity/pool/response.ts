@@ -5,12 +5,12 @@ import { mgcWaitQuantile, solveMmc, supermarketResponse } from '../queueing/open
 import type { Spread } from './spread';
 
 /**
- * A pool server that handles `slots` requests concurrently, each at a service rate of
- * `requestsPerSecond`.
+ * A pool server that handles `cores` requests concurrently, each at a service rate of
+ * `requestsPerCore`.
  */
 export type PoolServer = Pick<
   PoolInput['instanceTypes'][number],
-  'requestsPerSecond' | 'slots' | 'serviceVariation'
+  'requestsPerCore' | 'cores' | 'serviceVariation'
 >;
 
 /**
@@ -18,26 +18,26 @@ export type PoolServer = Pick<
  * quantiles are Infinity if the server is saturated.
  * Exact for exponential service with independent queues, and conservative otherwise: the wait and
  * service quantiles are added, and power-of-two-choices is assumed to have an exponential tail (the
- * simulated p99 is 8–27% lower). With multiple slots, power-of-two-choices is treated as random
+ * simulated p99 is 8–27% lower). With multiple cores, power-of-two-choices is treated as random
  * routing, which is slower.
  */
 export function responseQuantiles(
-  { requestsPerSecond: mu, slots, serviceVariation: serviceScv }: PoolServer,
+  { requestsPerCore: mu, cores, serviceVariation: serviceScv }: PoolServer,
   lambda: number,
   queues: Spread['queues'],
 ): (p: number) => number {
-  const rho = lambda / (slots * mu);
+  const rho = lambda / (cores * mu);
   if (!(rho < 1)) return () => Infinity;
   if (serviceScv === 1) {
-    if (queues === 'twoChoices' && slots === 1) {
+    if (queues === 'twoChoices' && cores === 1) {
       const mean = supermarketResponse(rho, mu);
       return (p) => -mean * Math.log1p(-p);
     }
-    return solveMmc({ lambda, mu, servers: slots }).responseQuantile;
+    return solveMmc({ lambda, mu, servers: cores }).responseQuantile;
   }
   const service = (p: number): number => serviceQuantile(mu, serviceScv, p);
   if (lambda === 0) return service;
-  return (p) => mgcWaitQuantile({ lambda, mu, servers: slots, serviceScv }, p) + service(p);
+  return (p) => mgcWaitQuantile({ lambda, mu, servers: cores, serviceScv }, p) + service(p);
 }
 
 /**
@@ -55,9 +55,9 @@ export function responseDistribution(
   lambda: number,
   queues: Spread['queues'],
 ): Cdf {
-  const { requestsPerSecond: mu, slots, serviceVariation } = server;
+  const { requestsPerCore: mu, cores, serviceVariation } = server;
   if (serviceVariation === 1 && queues === 'own') {
-    const { responseTail } = solveMmc({ lambda, mu, servers: slots });
+    const { responseTail } = solveMmc({ lambda, mu, servers: cores });
     return (t) => 1 - responseTail(t);
   }
   const quantile = responseQuantiles(server, lambda, queues);

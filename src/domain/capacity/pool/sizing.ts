@@ -12,7 +12,7 @@ export interface PoolLoad extends Pick<
   | 'hottestKeyCopies'
   | 'utilizationGoal'
   | 'percentile'
-  | 'serverFailures'
+  | 'spareServers'
   | 'zones'
   | 'survivesZoneLoss'
 > {
@@ -100,20 +100,20 @@ export function poolState(load: PoolLoad, servers: number): PoolState {
   return {
     imbalance,
     hottest,
-    utilization: hottest / (server.slots * server.requestsPerSecond),
+    utilization: hottest / (server.cores * server.requestsPerCore),
     traffic: hottest * load.requestBytes,
     quantile: (p) => responseQuantiles(server, hottest, spread.queues)(p),
   };
 }
 
-type Failures = Pick<PoolLoad, 'serverFailures' | 'zones' | 'survivesZoneLoss'>;
+type Failures = Pick<PoolLoad, 'spareServers' | 'zones' | 'survivesZoneLoss'>;
 
 /** Returns the number of servers left after the planned server or zone failures. */
 export function countSurvivors(
   servers: number,
-  { serverFailures, zones, survivesZoneLoss }: Failures,
+  { spareServers, zones, survivesZoneLoss }: Failures,
 ): number {
-  return servers - Math.max(serverFailures, survivesZoneLoss ? Math.ceil(servers / zones) : 0);
+  return servers - Math.max(spareServers, survivesZoneLoss ? Math.ceil(servers / zones) : 0);
 }
 
 /** Returns the smallest pool in which the planned failures leave `survivors`. */
@@ -284,7 +284,7 @@ function checkHotKey(load: PoolLoad): Problem | undefined {
       short(
         load.utilizationGoal *
           Math.min(
-            server.slots * server.requestsPerSecond,
+            server.cores * server.requestsPerCore,
             server.networkBytesPerSecond / load.requestBytes,
           ),
       ),

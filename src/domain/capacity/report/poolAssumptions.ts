@@ -26,7 +26,7 @@ const OF_WORKLOAD = {
     'itemOverheadBytes',
     'memoryShare',
   ],
-  queue: ['burstFactor', 'replicationFactor', 'retentionHours', 'consumerGroups', 'diskShare'],
+  queue: ['peakFactor', 'replicationFactor', 'retentionHours', 'consumerGroups', 'diskShare'],
   database: ['peakFactor', 'writesPerSecond', 'replicationFactor', 'recordBytes', 'diskShare'],
   metadata: ['entryBytes', 'replicas', 'memoryShare', 'thinkMs', 'writeShare'],
 };
@@ -36,10 +36,10 @@ const OF_POOL = [
   'utilizationGoal',
   'responseGoalMs',
   'percentile',
-  'serverFailures',
+  'spareServers',
   'survivesZoneLoss',
 ];
-const OF_SERVER = ['slots', 'networkBytesPerSecond', 'serviceVariation'];
+const OF_SERVER = ['cores', 'networkBytesPerSecond', 'serviceVariation'];
 
 /** Lists the defaults behind a pool's order: those of its load, of its goals and of its server. */
 export function listPoolAssumptions(input: PlanInput, order: PoolOrder): string[] {
@@ -81,23 +81,23 @@ export function listPoolAssumptions(input: PlanInput, order: PoolOrder): string[
 function listConstants({ uses }: PlanInput, { demand, chosen, own }: PoolOrder): string[] {
   if (!chosen) return [];
   const { sizes, storage, groupSize = 1 } = demand;
-  const { slots, requestsPerSecond } = chosen.type;
+  const { cores, requestsPerCore } = chosen.type;
   return [
-    requestsPerSecond === assumeRate(demand, slots) &&
+    requestsPerCore === assumeRate(demand, cores) &&
       (uses.queue
         ? l10n.t('A core writes {0} MB/s, counting every copy.', QUEUE_BYTES_PER_CORE / 1e6)
-        : l10n.t('A core handles {0} requests/s.', short(requestsPerSecond))),
-    uses.cache && slots > 1 && l10n.t('Redis needs a process for each core.'),
+        : l10n.t('A core handles {0} requests/s.', short(requestsPerCore))),
+    uses.cache && cores > 1 && l10n.t('Redis needs a process for each core.'),
     uses.database &&
       l10n.t('A read counts as {0} requests, and a write as one.', DATABASE_READ_COST),
     uses.queue &&
-      l10n.t('A server holds at most {0} partition copies.', short(maxPartitionCopies(slots))),
+      l10n.t('A server holds at most {0} partition copies.', short(maxPartitionCopies(cores))),
     groupSize > 1 && l10n.t('Primaries serve all reads, and each replica is sized to take over.'),
     chosen !== own &&
       sizes &&
       l10n.t(
         'A server of this size stores at most {0}, and has {1} per core.',
-        formatStorage(storage, sizes.maxStorage(slots)),
+        formatStorage(storage, sizes.maxStorage(cores)),
         formatBandwidth(NETWORK_PER_CORE),
       ),
   ].filter((text) => typeof text === 'string');

@@ -25,7 +25,7 @@ const describeTotal = (storage: Storage): string =>
   describeStorage(storage, storage.stored / storage.share, 2);
 
 const describeServers = ({ demand }: PoolOrder, { size, type }: PoolChoice): string =>
-  `${size.servers} × ${demand.sizes ? describeCores(type.slots) : bytes(type.memoryBytes)}`;
+  `${size.servers} × ${demand.sizes ? describeCores(type.cores) : bytes(type.memoryBytes)}`;
 
 /** Says what the pool carries, and on what: `3.2 TB and 14.4 Gbit/s, on 6 × 16 cores`. */
 export function summarizePool(order: PoolOrder): string {
@@ -66,7 +66,7 @@ export function describePool(input: PlanInput, order: PoolOrder): ReportPool {
         ]),
         remark: offer === recommended ? l10n.t('recommended') : '',
         isChosen: offer === chosen,
-        changes: [{ path: CORES, value: offer.type.slots }],
+        changes: [{ path: CORES, value: offer.type.cores }],
         inputs: [],
       })),
       {
@@ -109,8 +109,8 @@ export const chooseOwnServer = ({ pool }: PlanInput, order: PoolOrder): InputCha
 /** Returns the values that the user overwrites to enter a server. */
 export function draftServer({ demand, chosen }: PoolOrder): Partial<InstanceType> {
   if (!demand.sizes || !chosen)
-    return { memoryBytes: 64 * GIB, requestsPerSecond: assumeRate(demand, 1) };
+    return { memoryBytes: 64 * GIB, requestsPerCore: assumeRate(demand, 1) };
   const { field } = demand.storage;
-  const { slots, networkBytesPerSecond, requestsPerSecond } = chosen.type;
-  return { slots, [field]: chosen.type[field], networkBytesPerSecond, requestsPerSecond };
+  const { cores, networkBytesPerSecond, requestsPerCore } = chosen.type;
+  return { cores, [field]: chosen.type[field], networkBytesPerSecond, requestsPerCore };
 }

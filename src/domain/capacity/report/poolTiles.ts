@@ -58,12 +58,12 @@ export function describePoolTiles(plan: PlanInput, order: PoolOrder): ReportTile
     if (!sizes) {
       return {
         title: l10n.t('Throughput'),
-        value: `${short(type.slots * type.requestsPerSecond)}/s`,
+        value: `${short(type.cores * type.requestsPerCore)}/s`,
         reason: describeBusiest(`${short(significant(hottest, 2))}/s`),
       };
     }
-    const value = describeCores(type.slots);
-    const reason = describeBusiest(describeCores(significant(utilization * type.slots, 2)));
+    const value = describeCores(type.cores);
+    const reason = describeBusiest(describeCores(significant(utilization * type.cores, 2)));
     return {
       title: l10n.t('CPU'),
       value,
@@ -92,7 +92,7 @@ export function describePoolTiles(plan: PlanInput, order: PoolOrder): ReportTile
         isOwn && plan.pool.instanceTypes.length > 1 ? l10n.t('{0}: {1}', type.name, count) : count,
       state: 'enough',
       verb: l10n.t('Change spares'),
-      input: { path: 'pool.serverFailures', value: plan.pool.serverFailures, isSet: true },
+      input: { path: 'pool.spareServers', value: plan.pool.spareServers, isSet: true },
     },
     {
       id: 'poolStorage',
@@ -106,7 +106,7 @@ export function describePoolTiles(plan: PlanInput, order: PoolOrder): ReportTile
     {
       id: 'poolThroughput',
       ...describeCpu(),
-      ...describe(sizes ? 'slots' : 'requestsPerSecond', ['utilization', 'latency']),
+      ...describe(sizes ? 'cores' : 'requestsPerCore', ['utilization', 'latency']),
     },
     {
       id: 'poolNetwork',

@@ -30,7 +30,7 @@ export function cacheDemand(
   const memory = loadFactor * held * (input.itemBytes + input.itemOverheadBytes) * copies;
   const limit = input.backingStorePerSecond;
   const isModulo = findPreset(poolInput.preset)?.instability === 'modulo';
-  const keepsCopy = copies > Math.max(poolInput.serverFailures, poolInput.survivesZoneLoss ? 1 : 0);
+  const keepsCopy = copies > Math.max(poolInput.spareServers, poolInput.survivesZoneLoss ? 1 : 0);
   /** Unless a replica takes over, the survivors are cold for every key that moved to them. */
   const afterLoss = (servers: number, { imbalanceAt }: Spread): Loss => {
     const lost = Math.min(servers, servers - countSurvivors(servers, poolInput));

@@ -22,7 +22,7 @@ export function metadataDemand(
   watchingClients: number,
   loadFactor: number,
 ): Demand {
-  const clients = Math.max(1, Math.round(input.busyClients * loadFactor));
+  const clients = Math.max(1, Math.round(input.concurrentClients * loadFactor));
   const { writeShare } = input;
   const work = 1 + writeShare * (input.replicas - 1);
   const files = input.files * loadFactor;
@@ -32,9 +32,7 @@ export function metadataDemand(
   return {
     title: l10n.t('Metadata'),
     requestBytes: input.entryBytes,
-    lambda: input.inZooKeeper
-      ? undefined
-      : ({ requestsPerSecond: mu }) => offeredRate(1 / mu) * work,
+    lambda: input.inZooKeeper ? undefined : ({ requestsPerCore: mu }) => offeredRate(1 / mu) * work,
     because: l10n.t(
       'at most, from {0} clients with {1} ms between operations; a change ({2}) goes to {3}',
       clients,
@@ -97,18 +95,18 @@ function reportClosedNetwork(
   pool: PoolChoice,
   report: PlanReportBuilder,
 ): void {
-  const { requestsPerSecond: mu, slots } = pool.type;
+  const { requestsPerCore: mu, cores } = pool.type;
   const servers = pool.size.survivors;
   const hot = poolState(pool.load, servers).hottest / pool.load.lambda;
   const others = servers > 1 ? (1 - hot) / (servers - 1) : 0;
-  // Seidmann's approximation: model a multi-slot server as one fast server plus a pure delay.
+  // Seidmann's approximation: model a multi-core server as one fast server plus a pure delay.
   const demands = Array.from(
     { length: Math.min(servers, 1000) },
-    (_, i) => ((i === 0 ? hot : others) * work) / mu / slots,
+    (_, i) => ((i === 0 ? hot : others) * work) / mu / cores,
   );
-  const service = (work / mu) * (1 - 1 / slots);
+  const service = (work / mu) * (1 - 1 / cores);
   const network = { customers: clients, think: input.thinkMs / 1000 + service, demands };
-  const isExact = slots === 1 && clients * demands.length <= EXACT_STEPS;
+  const isExact = cores === 1 && clients * demands.length <= EXACT_STEPS;
   const solved = isExact ? solveExactMva(network) : solveSchweitzerMva(network);
   const accuracy = isExact ? EXACT : about(5);
   const write = (input.writeMs + (input.replicas > 1 ? input.replicaRoundTripMs : 0)) / 1000;

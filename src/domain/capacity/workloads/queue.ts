@@ -14,7 +14,7 @@ import { copiesText, type Demand, replicaConstraint } from './demand';
 export function queueDemand(input: InputOf<'queue'>, loadFactor: number): Result<Demand> {
   const { replicationFactor, consumerGroups, messageBytes, retentionHours } = input;
   const mean = input.messagesPerSecond * loadFactor;
-  const burst = mean * input.burstFactor;
+  const burst = mean * input.peakFactor;
   const consumers = input.processingMs > 0 ? sizeConsumerGroup(input, burst) : undefined;
   if (isProblems(consumers)) return consumers;
   // Each copy receives a message. Its leader sends it to the other copies and to each group.
@@ -35,7 +35,7 @@ export function queueDemand(input: InputOf<'queue'>, loadFactor: number): Result
       QUEUE_BATCH_BYTES / 1000,
     ),
     peak: formatBandwidth(traffic),
-    peakFactor: input.burstFactor,
+    peakFactor: input.peakFactor,
     storage: {
       field: 'diskBytes',
       stored: disk,
@@ -44,9 +44,9 @@ export function queueDemand(input: InputOf<'queue'>, loadFactor: number): Result
       followsKeys: false,
     },
     sizes: QUEUE_SIZES,
-    constraints: ({ slots }) => [
+    constraints: ({ cores }) => [
       replicaConstraint(replicationFactor),
-      partitionConstraint(input.partitions * replicationFactor, maxPartitionCopies(slots)),
+      partitionConstraint(input.partitions * replicationFactor, maxPartitionCopies(cores)),
     ],
     explain: (report) => {
       report.add('queue.disk', disk, 'B', {
@@ -115,7 +115,7 @@ function sizeConsumerGroup(input: InputOf<'queue'>, lambda: number) {
   const fits = (servers: number): boolean =>
     lambda <= servers * mu * input.consumerUtilizationGoal &&
     lag(servers) <= input.lagGoalMs / 1000 &&
-    drainTime(servers) <= input.drainGoalSeconds;
+    drainTime(servers) <= input.catchUpGoalSeconds;
   const needed = findSmallest(fits, MAX_CONSUMERS);
   if (needed <= partitions) return { needed, lag: lag(needed), drainTime: drainTime(needed) };
   const message = l10n.t(

@@ -45,7 +45,7 @@ export function poolFiles(
     servers: listPoolServers(facts, name, isRedis ? REDIS_PORT : PORTS[use], primaries),
     preset: input.preset,
     options: input.presetOptions,
-    maxConnections: pool.type.slots + busy,
+    maxConnections: pool.type.cores + busy,
     requestTimeoutMs: timeoutMs,
     ejects,
   });
@@ -54,7 +54,7 @@ export function poolFiles(
     reason(planLine(facts, planFile)),
     reason(`${pool.size.servers} servers: ${because(facts, 'pool.servers')}`),
     reason(
-      `Connection limit, if supported: ${pool.type.slots} slots plus ${busy} requests waiting on the busiest server (99th percentile).`,
+      `Connection limit, if supported: ${pool.type.cores} cores plus ${busy} requests waiting on the busiest server (99th percentile).`,
     ),
     reason(
       `Timeout, if supported: ${TIMEOUT_FACTOR} times the p99.9 response time, but no less than the goal or ${MIN_TIMEOUT_MS} ms.`,

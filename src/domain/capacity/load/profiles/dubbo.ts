@@ -18,13 +18,13 @@ const READS_PER_WATCH = 5;
  */
 const DUBBO_2 = {
   sessions: 1,
-  watches: { own: 4, offered: 2, used: 5, called: 1 },
+  watches: { own: 4, provided: 2, consumed: 5, called: 1 },
   writes: 3,
   delaySeconds: 0,
 };
 const DUBBO_3 = {
   sessions: 2,
-  watches: { own: 5, offered: 2, used: 6, called: 6 },
+  watches: { own: 5, provided: 2, consumed: 6, called: 6 },
   writes: 2,
   delaySeconds: 5,
 };
@@ -66,13 +66,13 @@ export const dubbo = profile({
       { max: 1e6, example: 100 },
       l10n.t('How many distinct interfaces are there?'),
     ),
-    offered: labeled.whole(
+    provided: labeled.whole(
       l10n.t('Interfaces provided per instance'),
       l10n.t('Interfaces that an instance offers.'),
       { max: 100_000, example: 5 },
       l10n.t('How many interfaces does an instance offer?'),
     ),
-    used: labeled.whole(
+    consumed: labeled.whole(
       l10n.t('Interfaces consumed per instance'),
       l10n.t('Interfaces that an instance uses.'),
       { max: 100_000, example: 10 },
@@ -94,28 +94,31 @@ export const dubbo = profile({
   findContradiction: ({ instances, largestService }) =>
     instances < largestService &&
     l10n.t('Dubbo has fewer instances in total than its largest service. Check these numbers.'),
-  load: ({ instances, interfaces, offered, used, largestService, majorVersion }) => {
+  load: ({ instances, interfaces, provided, consumed, largestService, majorVersion }) => {
     const { sessions, watches, writes, delaySeconds } = majorVersion === 2 ? DUBBO_2 : DUBBO_3;
-    const applications = Math.min(instances, Math.ceil(interfaces / Math.max(1, offered)));
-    const called = Math.min(used, Math.max(1, applications - 1));
+    const applications = Math.min(instances, Math.ceil(interfaces / Math.max(1, provided)));
+    const called = Math.min(consumed, Math.max(1, applications - 1));
     const watchesEach =
-      watches.own + watches.offered * offered + watches.used * used + watches.called * called;
+      watches.own +
+      watches.provided * provided +
+      watches.consumed * consumed +
+      watches.called * called;
     // An interface has 6 znodes, 3 more if it is used, and 1 for each application that uses it.
-    const references = applications * used;
+    const references = applications * consumed;
     const interfaceZnodes = 6 * interfaces + 3 * Math.min(interfaces, references) + references;
     // Dubbo 3 also maps interfaces to applications, and registers each instance in `/services`.
     const discoveryZnodes = majorVersion === 2 ? 0 : interfaces + applications + instances;
-    const registered = offered + used;
+    const registered = provided + consumed;
     const closeBytes = registered * (URL_BYTES + 60);
     // Bytes grow with the square of a list's length, so the largest application's interfaces are
     // counted separately. The others share the remaining providers, and all are equally popular.
-    const meanProviders = (instances * offered) / interfaces;
+    const meanProviders = (instances * provided) / interfaces;
     const largest = Math.max(largestService, Math.ceil(meanProviders));
-    const share = Math.min(1, offered / interfaces);
+    const share = Math.min(1, provided / interfaces);
     const others = share < 1 ? Math.max(0, meanProviders - share * largest) / (1 - share) : 0;
-    const long = providerReads(largest, used, delaySeconds);
-    const short = providerReads(others, used, delaySeconds);
-    const subscriptions = instances * used;
+    const long = providerReads(largest, consumed, delaySeconds);
+    const short = providerReads(others, consumed, delaySeconds);
+    const subscriptions = instances * consumed;
     const listReads = subscriptions * (share * long.reads + (1 - share) * short.reads);
     const listBytes = subscriptions * (share * long.bytes + (1 - share) * short.bytes);
     const burstReads = listReads + instances * watchesEach * READS_PER_WATCH;

@@ -45,7 +45,7 @@ const COMMON_OF_POOL = [
   'pool.preset',
   'pool.hottestKeyShare',
   'pool.responseGoalMs',
-  'pool.serverFailures',
+  'pool.spareServers',
   'pool.zones',
   'pool.survivesZoneLoss',
   'coordination.clients',
@@ -141,12 +141,12 @@ export function listEditableInputs(text: string): ReportSentences {
 /** Labels the rate of a pool's server with what the plan's workload counts as a request. */
 function labelServerRate(leaf: Leaf, isSet: (path: FieldPath) => boolean): Leaf {
   const { path, field } = leaf;
-  if (path[0] !== 'pool' || path.at(-1) !== 'requestsPerSecond') return leaf;
+  if (path[0] !== 'pool' || path.at(-1) !== 'requestsPerCore') return leaf;
   const labelAs = (label: string): Leaf => ({ path, field: { ...field, label } });
   if (isSet(['uses', 'queue']))
     return labelAs(l10n.t('{0} kB batches per core', QUEUE_BATCH_BYTES / 1000));
   if (isSet(['uses', 'database'])) return labelAs(l10n.t('Writes per core'));
-  const hasCores = !isSet(['uses', 'metadata']) || isSet([...path.slice(0, -1), 'slots']);
+  const hasCores = !isSet(['uses', 'metadata']) || isSet([...path.slice(0, -1), 'cores']);
   return hasCores ? leaf : labelAs(l10n.t('Requests per server'));
 }
 

@@ -20,7 +20,7 @@ const planFor = (use: string, own: object = {}) => ({
   uses: { [use]: { ...(getInitialValue(`uses.${use}`) as object), ...own } },
 });
 
-const instanceTypes = [{ name: 'small', requestsPerSecond: 10_000, pricePerMonth: 50 }];
+const instanceTypes = [{ name: 'small', requestsPerCore: 10_000, pricePerMonth: 50 }];
 const ownLoad = getInitialValue('ownLoad') as object;
 
 /** If an input matters only together with another, add a plan that sets the other. */
@@ -34,7 +34,7 @@ const PLANS: readonly object[] = [
   { ...planFor('cache'), pool: { instanceTypes, preset: 'even-shards' } },
   { ...planFor('cache'), pool: { preset: 'twemproxy-ketama', hottestKeyShare: 0.02 } },
   ...USE_NAMES.filter((use) => use !== 'own').map((use) => planFor(use)),
-  planFor('metadata', { inZooKeeper: true, files: 100_000, busyClients: 20 }),
+  planFor('metadata', { inZooKeeper: true, files: 100_000, concurrentClients: 20 }),
   planFor('queue', { offsetsInZooKeeper: true, processingMs: 2 }),
   planFor('cache', { hitRatioGoal: 0.9 }),
   { ...planFor('metadata'), pool: { instanceTypes } },

@@ -105,7 +105,7 @@ const CONSTANT: Readonly<Record<string, readonly string[]>> = {
   clickhouse: ['shards', 'replicas', 'partitions', 'deduplicationWindow', 'deduplicationSeconds'],
   curator: ['cachedZnodes'],
   // More instances of the same services make longer lists, which is the heavier way to grow.
-  dubbo: ['interfaces', 'offered', 'used', 'majorVersion'],
+  dubbo: ['interfaces', 'provided', 'consumed', 'majorVersion'],
   spring: ['services'],
   hadoop: ['nameservices', 'keptApplications'],
   hbase: ['peers'],

@@ -24,7 +24,7 @@ const cautionOf = (document: object): string =>
 const headroomOf = (document: object) => factsOf(inputOf(document)).plan.headroom;
 
 const ownLoad = { sessions: 500, readsPerSecond: 9000, writesPerSecond: 2000, znodes: 2e6 };
-const dubbo = { instances: 5000, interfaces: 100, offered: 5, used: 10, largestService: 250 };
+const dubbo = { instances: 5000, interfaces: 100, provided: 5, consumed: 10, largestService: 250 };
 
 describe('the machine', () => {
   test('has room for the cached child lists of deleted znodes', () => {

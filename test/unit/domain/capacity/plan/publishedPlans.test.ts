@@ -157,8 +157,8 @@ test('5,000 Dubbo 2 instances cannot restart in time on 1 Gbit/s', () => {
     dubbo: {
       instances: 5000,
       interfaces: 100,
-      offered: 5,
-      used: 10,
+      provided: 5,
+      consumed: 10,
       largestService: 250,
       majorVersion: 2,
     },

@@ -40,7 +40,7 @@ const LOADS = {
     datasetBytes: 1e11 * data,
   }),
   metadata: (rate: number, data = rate) => ({
-    busyClients: 50 * rate,
+    concurrentClients: 50 * rate,
     files: 1e7 * data,
     directories: 1e5 * data,
   }),
@@ -65,7 +65,7 @@ describe('published pools', () => {
       ).toEqual([]);
       const field = found.compare === 'cores' ? 'cores' : `${found.compare}Bytes`;
       const ours = pool
-        ? pool.size.servers * Number(valueAt({ ...pool.type, cores: pool.type.slots }, [field]))
+        ? pool.size.servers * Number(valueAt(pool.type, [field]))
         : valueOf(plan, 'pool.storage');
       const ratio = ours / (found.count * Number(valueAt(found.server, [field])));
       return !(ratio >= 1 / 2.5 && ratio <= 2.5);
@@ -79,10 +79,10 @@ describe('published pools', () => {
     const counts = published.cases
       .filter(({ kind }) => kind !== 'metadata')
       .map((found) => {
-        const { cores: slots, ...server } = found.server;
+        const { server } = found;
         const ours = choose(planOf(found));
-        const theirs = count(planOf(found, { instanceTypes: [{ ...server, slots }] }));
-        return [found.id, `${theirs}, or ${ours?.size.servers} × ${ours?.type.slots}`];
+        const theirs = count(planOf(found, { instanceTypes: [server] }));
+        return [found.id, `${theirs}, or ${ours?.size.servers} × ${ours?.type.cores}`];
       });
     expect(Object.fromEntries(counts)).toEqual({
       'stack-overflow': '2, or 4 × 8',
@@ -99,7 +99,7 @@ describe('published pools', () => {
 });
 
 describe.each(SAMPLES)('the order for a %s', (use) => {
-  const own = { instanceTypes: [{ slots: 8, memoryBytes: 64 * GIB, diskBytes: 4e12 }] };
+  const own = { instanceTypes: [{ cores: 8, memoryBytes: 64 * GIB, diskBytes: 4e12 }] };
   const base = use === 'metadata' ? own : {};
 
   it('never shrinks with more load on a fixed server, and never triples when it doubles', () => {
@@ -115,7 +115,7 @@ describe.each(SAMPLES)('the order for a %s', (use) => {
           : fc.constantFrom<object>(own, { cores: 4 }, { cores: 16 }),
       pool: fc.record({
         preset: fc.constantFrom('even-shards', 'twemproxy-ketama', 'least-request'),
-        serverFailures: fc.integer({ min: 1, max: 3 }),
+        spareServers: fc.integer({ min: 1, max: 3 }),
         survivesZoneLoss: fc.boolean(),
       }),
     });

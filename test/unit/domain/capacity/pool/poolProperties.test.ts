@@ -24,8 +24,8 @@ const loads: fc.Arbitrary<PoolLoad> = fc.record({
   requestBytes: share(1, 100_000),
   server: fc.record({
     networkBytesPerSecond: fc.constantFrom(125e6, 1250e6),
-    requestsPerSecond: share(100, 5000),
-    slots: fc.integer({ min: 1, max: 16 }),
+    requestsPerCore: share(100, 5000),
+    cores: fc.integer({ min: 1, max: 16 }),
     serviceVariation: share(0, 4),
   }),
   spread: spreads,
@@ -34,7 +34,7 @@ const loads: fc.Arbitrary<PoolLoad> = fc.record({
   utilizationGoal: share(0.2, 0.9),
   percentile: share(0.5, 0.999),
   response: share(0.001, 1),
-  serverFailures: fc.integer({ min: 0, max: 5 }),
+  spareServers: fc.integer({ min: 0, max: 5 }),
   zones: fc.constant(1),
   survivesZoneLoss: fc.constant(false),
   others: fc.constant([]),
@@ -55,7 +55,7 @@ const harder: readonly [string, (load: PoolLoad) => PoolLoad][] = [
     'slower servers',
     (load) => ({
       ...load,
-      server: { ...load.server, requestsPerSecond: load.server.requestsPerSecond / 1.3 },
+      server: { ...load.server, requestsPerCore: load.server.requestsPerCore / 1.3 },
     }),
   ],
   ['a stricter response goal', (load) => ({ ...load, response: load.response / 1.3 })],
@@ -103,7 +103,7 @@ describe('pool sizing properties', () => {
   test('tolerating one more failure adds exactly one server', () => {
     fc.assert(
       fc.property(loads, (load) => {
-        const more = serversOf({ ...load, serverFailures: load.serverFailures + 1 });
+        const more = serversOf({ ...load, spareServers: load.spareServers + 1 });
         expect(more).toBe(serversOf(load) + 1);
       }),
       runs,

@@ -16,14 +16,14 @@ import { ringSpread } from './poolSupport';
 const load = (changes: Partial<PoolLoad> = {}): PoolLoad => ({
   lambda: 20_000,
   requestBytes: 100,
-  server: { requestsPerSecond: 1000, slots: 1, serviceVariation: 1, networkBytesPerSecond: 125e6 },
+  server: { requestsPerCore: 1000, cores: 1, serviceVariation: 1, networkBytesPerSecond: 125e6 },
   spread: ringSpread(160),
   hotShare: 0,
   hottestKeyCopies: 1,
   utilizationGoal: 0.7,
   percentile: 0.99,
   response: 0.02,
-  serverFailures: 1,
+  spareServers: 1,
   zones: 1,
   survivesZoneLoss: false,
   others: [],
@@ -42,15 +42,15 @@ describe('sizePool', () => {
     ['a ring of one point', { spread: ringSpread(1) }, 240, 'utilization'],
     ['random', { spread: EVEN }, 30, 'utilization'],
     ['two choices', { spread: { ...EVEN, queues: 'twoChoices' } }, 30, 'utilization'],
-    ['two failures', { serverFailures: 2 }, 38, 'utilization'],
+    ['two failures', { spareServers: 2 }, 38, 'utilization'],
     ['the loss of one of three zones', { zones: 3, survivesZoneLoss: true }, 54, 'utilization'],
     ['p99 within 10 ms', { response: 0.01 }, 48, 'latency'],
     [
-      'four slots per server',
+      'four cores per server',
       {
         server: {
-          requestsPerSecond: 1000,
-          slots: 4,
+          requestsPerCore: 1000,
+          cores: 4,
           serviceVariation: 1,
           networkBytesPerSecond: 125e6,
         },
@@ -71,7 +71,7 @@ describe('sizePool', () => {
     'matches golden plan %#',
     ({ inp, out }) => {
       const given = load({
-        serverFailures: inp.F,
+        spareServers: inp.F,
         response: inp.slo_t,
         spread: inp.policy === 'ring' ? ringSpread(inp.V ?? NaN) : EVEN,
       });

@@ -145,7 +145,7 @@ describe('the answer of a plan', () => {
     ['metadata', { files: 5e9 }, 'Metadata: Memory 80% full', 1],
   ])('counts the data of a %s as part of its load', (use, data, label, factor) => {
     const inputs = { ...(getInitialValue(`uses.${use}`) as object), ...data };
-    const first = report({ uses: { [use]: inputs }, pool: { instanceTypes: [{ slots: 8 }] } })
+    const first = report({ uses: { [use]: inputs }, pool: { instanceTypes: [{ cores: 8 }] } })
       .runsOut?.rows[0];
     expect(first?.label).toBe(label);
     expect(first?.factor).toBeCloseTo(factor, 1);

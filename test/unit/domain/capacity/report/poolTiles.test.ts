@@ -53,7 +53,7 @@ describe('a plan with a pool', () => {
     expect(tiles[0]?.reason).toBe('1 for the load, and 1 spare, but 2 are needed for memory');
   });
 
-  const LARGE = { slots: 64, requestsPerSecond: 20_000, memoryBytes: 1e12, diskBytes: 1e14 };
+  const LARGE = { cores: 64, requestsPerCore: 20_000, memoryBytes: 1e12, diskBytes: 1e14 };
 
   // A server may use 70% of 10 Gbit/s.
   it.each([
@@ -78,8 +78,8 @@ describe('a plan with a pool', () => {
     ['database', { replicationFactor: 1 }, 1],
     ['metadata', {}, 2],
   ])('promises no more failures than the copies of a %s allow: %o', (use, inputs, fatal) => {
-    const withSpares = (serverFailures: number) =>
-      report(planOf(use, inputs, { pool: { serverFailures, instanceTypes: [LARGE] } }));
+    const withSpares = (spareServers: number) =>
+      report(planOf(use, inputs, { pool: { spareServers, instanceTypes: [LARGE] } }));
     const { answer, tiles } = withSpares(fatal);
     expect(answer.tone).toBe('warning');
     expect(answer.cautions[0]?.message).toContain(`losing ${fatal} server`);
@@ -135,7 +135,7 @@ describe('a plan with a pool', () => {
     ['database', 'writes per core'],
     ['metadata', 'requests per server'],
   ])('asks for your own server in the units of a %s', (use, label) => {
-    const instanceTypes = [{ requestsPerSecond: 2500, networkBytesPerSecond: 5e8 }];
+    const instanceTypes = [{ requestsPerCore: 2500, networkBytesPerSecond: 5e8 }];
     const { groups } = listEditableInputs(planOf(use, {}, { pool: { instanceTypes } }));
     expect(groups.find(({ path }) => path === 'pool')?.inputs).toMatchObject([
       { label },

@@ -37,7 +37,7 @@ describe('placement work limits', () => {
 });
 
 it('rejects a plan with too many instance types', () => {
-  const instanceTypes = Array(1_000).fill({ name: 'small', requestsPerSecond: 60 });
+  const instanceTypes = Array(1_000).fill({ name: 'small', requestsPerCore: 60 });
   expect(readPlan({ version: 2, pool: { instanceTypes } })).toMatchObject([
     { where: 'pool.instanceTypes' },
   ]);

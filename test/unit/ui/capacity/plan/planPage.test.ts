@@ -121,7 +121,7 @@ describe('the plan editor page', () => {
     ]);
     const servers = 'pool.instanceTypes';
     const text = changeInputs(cache, [
-      { path: parseFieldPath(servers), value: [{ name: 'server', requestsPerSecond: 10_000 }] },
+      { path: parseFieldPath(servers), value: [{ name: 'server', requestsPerCore: 10_000 }] },
     ]);
     const { groups } = listEditableInputs(text);
     expect(groups.flatMap(({ inputs }) => inputs.map((input) => input.text))).toContain('10k/s');

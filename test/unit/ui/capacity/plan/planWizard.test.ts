@@ -148,7 +148,7 @@ describe('the plan wizard', () => {
     expect(await poolAfter('back')).toEqual({ cores: 16 });
     expect(await poolAfter({ type: '3 TB' }, 'accept', 'accept')).toEqual({
       instanceTypes: [
-        { slots: 12, diskBytes: 3e12, networkBytesPerSecond: 1e9, requestsPerSecond: 3000 },
+        { cores: 12, diskBytes: 3e12, networkBytesPerSecond: 1e9, requestsPerCore: 3000 },
       ],
     });
   });

@@ -127,7 +127,7 @@ const FITTED: readonly { use: ProfileName; inputs: object; measured: Record<stri
   },
   {
     use: 'dubbo',
-    inputs: { instances: 6, interfaces: 15, offered: 5, used: 10, largestService: 2 },
+    inputs: { instances: 6, interfaces: 15, provided: 5, consumed: 10, largestService: 2 },
     measured: { sessions: 12, watches: 510, znodes: 291 },
   },
   {
@@ -135,8 +135,8 @@ const FITTED: readonly { use: ProfileName; inputs: object; measured: Record<stri
     inputs: {
       instances: 6,
       interfaces: 15,
-      offered: 5,
-      used: 10,
+      provided: 5,
+      consumed: 10,
       largestService: 2,
       majorVersion: 2,
     },
@@ -144,7 +144,7 @@ const FITTED: readonly { use: ProfileName; inputs: object; measured: Record<stri
   },
   {
     use: 'dubbo',
-    inputs: { instances: 4, interfaces: 14, offered: 7, used: 4, largestService: 2 },
+    inputs: { instances: 4, interfaces: 14, provided: 7, consumed: 4, largestService: 2 },
     measured: { sessions: 8, watches: 196, znodes: 187, burstReads: 1_058 },
   },
   {
@@ -166,7 +166,13 @@ it.each(FITTED)(
 );
 
 describe('Dubbo', () => {
-  const dubbo = { instances: 5000, interfaces: 100, offered: 5, used: 10, largestService: 250 };
+  const dubbo = {
+    instances: 5000,
+    interfaces: 100,
+    provided: 5,
+    consumed: 10,
+    largestService: 250,
+  };
   /** Measured: the reply that lists 250 providers. */
   const LIST_BYTES = 151_092;
 
@@ -191,7 +197,7 @@ describe('Dubbo', () => {
     },
   );
 
-  it.each([{ offered: 0, used: 0 }, { interfaces: 1 }, { instances: 1 }])(
+  it.each([{ provided: 0, consumed: 0 }, { interfaces: 1 }, { instances: 1 }])(
     'has a reply size for the unusual shape %o',
     (shape) => {
       const plan = planned(inputOf({ uses: { dubbo: { ...dubbo, instances: 50, ...shape } } }));
