@@ -199,7 +199,11 @@ export const PROGRAMS = {
     debian: 'openssh-client openssh-server',
     usedBy: ['tools/ssh'],
   },
-  OpenSSL: { find: onPath('openssl'), debian: 'openssl', usedBy: ['tlsFiles', 'tools/ssh'] },
+  OpenSSL: {
+    find: onPath('openssl'),
+    debian: 'openssl',
+    usedBy: ['tlsFiles', 'tools/ssh', 'planCertificates'],
+  },
   'MIT Kerberos': {
     // The tests compile the `kerberos` module.
     find: () => onPath('krb5kdc', 'kadmin.local', 'kinit')().then(hasHeader('g++', 'krb5.h')),

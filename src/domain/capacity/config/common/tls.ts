@@ -59,3 +59,7 @@ export const hasTlsKeys = (text: string): boolean =>
 /** Whether a file sets up TLS for clients or between servers, in our way or any other. */
 export const usesTls = (text = ''): boolean =>
   /^[^#!\n]*\b(?:sslQuorum\s*=\s*true|secureClientPort\s*=)/m.test(text);
+
+/** Returns the Markdown that tells the reader of "Apply changes" about renewed certificates. */
+export const describeRenewal = (place: string): string =>
+  `These steps don’t install certificates. If you renewed them, first replace those in ${place}.`;

@@ -12,7 +12,7 @@ import { RELEASE_DIR } from '../common/hostKeys';
 import { containerResources } from '../common/resources';
 import { isStandalone, type PlannedServer, PORTS } from '../common/servers';
 import { items, markdownText, withoutLineBreaks } from '../common/text';
-import { SECURE_PORT, TLS_DIR, TLS_FILES } from '../common/tls';
+import { describeRenewal, SECURE_PORT, TLS_DIR, TLS_FILES } from '../common/tls';
 import { cfgValue } from '../common/zooCfgParse';
 import { maxBufferFlag } from '../common/zooKeys';
 import { composeChangeSteps } from './compose';
@@ -256,7 +256,10 @@ export function kubernetesInstructions(
     '',
     ...containerPorts(pods.length, hasTls),
     '',
-    ...applyInstructions(facts, podChangeSteps(name, podMembership(voters, observers))),
+    ...applyInstructions(facts, [
+      ...(hasTls ? [describeRenewal(`the Secret \`${name}-tls\``), ''] : []),
+      ...podChangeSteps(name, podMembership(voters, observers)),
+    ]),
     ...resizeInstructions('kubernetes.yml', steps),
     ...(hasRunningServers(facts.input) ? fromBitnamiChart(name) : []),
   ];
@@ -319,18 +322,25 @@ function machineCertificates(hosts: readonly string[]): string[] {
 function certificates(hosts: readonly string[], ...quorumNames: string[]): string[] {
   const names = hosts.map((host) => `${isIpAddress(host) ? 'IP' : 'DNS'}:${host}`).join(',');
   return [
-    'Create the certificates first. Those from `ca` can connect as clients. Those from `quorum-ca` can join the ensemble and copy all data, so never give one to a client. Keep both CAs’ keys in a safe place.',
+    'Create the certificates first. Those from `ca` can connect as clients. Those from `quorum-ca` can join the ensemble and copy all data, so never give one to a client. Keep both CAs’ keys in a safe place. The script adds all private keys to `.gitignore`. Certificates last 825 days; to renew them, run it again beside the CAs’ files.',
     '',
     '```sh',
     'umask 077',
+    'ignore() {',
+    String.raw`  grep -qsxF "/$1" .gitignore || printf '\n/%s\n' "$1" >>.gitignore`,
+    '}',
     'authority() {',
-    '  openssl req -x509 -newkey rsa:2048 -nodes -days 3650 -subj "/CN=zookeeper-$1" -keyout "$1.key" -out "$1.pem"',
+    '  ignore "$1.key"',
+    // With a new CA, a restarted server couldn't rejoin the others.
+    '  [ -e "$1.pem" ] || openssl req -x509 -newkey rsa:2048 -nodes -days 3650 -subj "/CN=zookeeper-$1" -keyout "$1.key" -out "$1.pem"',
     '}',
     'sign() {',
+    '  ignore "$1.key"',
+    '  ignore "$1.pem"',
     '  openssl req -newkey rsa:2048 -nodes -subj "/CN=$1" -keyout "$1.key" -out "$1.csr"',
     '  echo "subjectAltName=$3" >"$1.ext"',
-    '  openssl x509 -req -in "$1.csr" -CA "$2.pem" -CAkey "$2.key" -CAcreateserial -days 825 -extfile "$1.ext" -out "$1.crt"',
-    '  cat "$1.key" "$1.crt" >"$1.pem"',
+    '  openssl x509 -req -in "$1.csr" -CA "$2.pem" -CAkey "$2.key" -CAcreateserial -days 825 -extfile "$1.ext" -out "$1.crt" &&',
+    '    cat "$1.key" "$1.crt" >"$1.pem"',
     '}',
     `servers=${names}`,
     'authority ca',

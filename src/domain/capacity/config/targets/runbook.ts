@@ -11,6 +11,7 @@ import type { RolloutMembership, RolloutServer, RolloutStep } from '../../../rol
 import { listSteps } from '../../../rollout/steps';
 import { type KnownServers, membershipOf, type PlannedServer } from '../common/servers';
 import { items, markdownText, propertyText } from '../common/text';
+import { describeRenewal } from '../common/tls';
 import { installUnit } from './systemd';
 
 /** Whether the plan adds servers to an existing list, or removes some. */
@@ -41,7 +42,7 @@ const IN_ORDER = 'one at a time, **the leader last** (`srvr` shows `Mode: leader
  */
 export const restartInstructions = (
   voters: number,
-  mustMerge: boolean,
+  { mustMerge, hasTls }: { readonly mustMerge: boolean; readonly hasTls: boolean },
   ownAddresses: readonly string[],
   unit: { readonly name: string; readonly install: readonly string[] } | undefined,
 ): string[] => [
@@ -55,6 +56,9 @@ export const restartInstructions = (
   ...items([
     ...(voters > 1 ? ownAddresses.map(ownAddressStep) : []),
     'Add any changes made on the servers to these files, which replace theirs. A server can’t load its data with a smaller `jute.maxbuffer`.',
+    ...(hasTls
+      ? [describeRenewal('the key stores that `zoo.cfg` names, with the same owner and mode')]
+      : []),
     'If you changed `dataDir` or `dataLogDir`, stop each server when its turn comes, and move its data there first.',
     `Install \`zoo.cfg\`, \`java.env\` and any dynamic config file, and restart the servers ${IN_ORDER}.`,
     voters < 3

@@ -8,6 +8,7 @@ import { hostSpecificAddressKeys, keepsLogsWithData, LOG_DIR } from '../common/h
 import type { ServerList } from '../common/serverList';
 import type { PlannedServer } from '../common/servers';
 import { items, markdownTable, markdownText } from '../common/text';
+import { usesTls } from '../common/tls';
 import { noteText, type WriteNote } from '../common/writeResult';
 import { parseZooCfg } from '../common/zooCfgParse';
 import { chartValues } from './chartValues';
@@ -96,7 +97,7 @@ export function summary(
       ? part(
           restartInstructions(
             facts.computed.shape.shape.voters,
-            isIncomplete,
+            { mustMerge: isIncomplete, hasTls: usesTls(mergedCfg) },
             how.ownAddresses,
             targets.has('systemd') ? { name, install: installSettings(facts, options) } : undefined,
           ),
