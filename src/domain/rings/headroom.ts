@@ -266,7 +266,9 @@ export function describeRingHeadroom(
       label(worstFailure.server),
       sharePercent(worstFailure.utilization),
     ),
-    condition: failsOver ? undefined : preset?.failover,
+    condition: failsOver
+      ? undefined
+      : (preset?.failover ?? l10n.t('Only if clients stop using it.')),
     conclusion,
     assumption: sentences(
       keys > 0

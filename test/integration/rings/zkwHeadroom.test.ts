@@ -12,7 +12,7 @@ const TUTORIAL = {
 };
 const LINES = [
   'The busiest, server3, is at 84%.',
-  'If server1 fails and its keys move, server3 is at 118%.',
+  'If server1 fails and its keys move, server3 is at 118%. Only if clients stop using it.',
   'Add about 3 more to stay within 70% after a failure.',
   'Assumes that the loaded keys (100) are all of the traffic. A small sample overstates the load.',
 ];
@@ -113,9 +113,11 @@ describe('zkw ring shares with rates', () => {
     ['at 200%. Only with health checks.', { pool: haproxy('hash-type map-based') }],
     ['share a host', { pool: haproxy('server c 10.0.0.1:81') }],
     ['and a timeout', { pool: twemproxy('auto_eject_hosts: true') }],
-    ['Add about', { pool: nginx(CONSISTENT) }],
+    ['suits only caches', { pool: twemproxy('') }],
+    ['Only if clients', { pool: nginx(CONSISTENT, 'max_fails=0') }],
+    ['200%.\nAdd about', { pool: nginx(CONSISTENT) }],
     ['One key alone takes 150%', { pool: haproxy(''), keys: '/a?1\n/a?2\n/a?3\n/b\n' }],
-  ])('says "%s"', async (text, files) => {
+  ])('says %j', async (text, files) => {
     expect((await zkw('shares', files, ...RATES)).stdout).toContain(text);
   });
 

@@ -166,9 +166,12 @@ function toRing({ directives }: Upstream): RingOrReason {
     sticky !== undefined && overridesHash(sticky),
     hasParameter(/^max_conns=[1-9]/) && overridesHash('max_conns'),
   );
-  if (method === 'ip_hash') return { preset: 'nginx-ip-hash', options: {}, servers, warnings };
+  // Without failure counting, it depends on `proxy_next_upstream`, which is set elsewhere.
+  const failsOver = hasParameter(/^max_fails=0$/) ? undefined : true;
+  if (method === 'ip_hash')
+    return { preset: 'nginx-ip-hash', options: {}, servers, failsOver, warnings };
   const preset = isConsistent ? 'nginx-consistent' : 'nginx-hash';
-  return { preset, options: { key }, servers, warnings };
+  return { preset, options: { key }, servers, failsOver, warnings };
 }
 
 /** nginx checks `backup` against the method that is set so far, so it may precede `hash`. */

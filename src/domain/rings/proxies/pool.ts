@@ -21,7 +21,7 @@ export interface PoolRing {
   readonly options: Options;
   /** The servers in file order. Servers that get no keys are marked `down`. */
   readonly servers: readonly ListedServer[];
-  /** Whether the file has the setting that `Preset.failover` names. Undefined if it can't tell. */
+  /** Whether the program avoids a dead server. Undefined if the file doesn't settle that. */
   readonly failsOver?: boolean | undefined;
   readonly warnings: readonly PoolWarning[];
 }

@@ -71,7 +71,10 @@ function toRing(pool: YamlNode, list: readonly YamlNode[], isFork: boolean): Rin
     servers,
     failsOver,
     warnings: listWarnings(
-      ejects && l10n.t("auto_eject_hosts moves a server's keys while it is not responding."),
+      ejects &&
+        l10n.t(
+          "auto_eject_hosts moves a server's keys while it is down. Its old values return with it.",
+        ),
       isFork &&
         asAssumption(
           l10n.t('This file is for a fork of twemproxy, which may place keys differently.'),

@@ -23,6 +23,7 @@ http { # upstream no { hash $x; }
     expect(readPools(text, 'nginx.conf')).toEqual([
       {
         name: 'one',
+        failsOver: true,
         line: 3,
         preset: 'nginx-consistent',
         options: { key: '$request_uri' },
@@ -35,6 +36,7 @@ http { # upstream no { hash $x; }
       },
       {
         name: 'two',
+        failsOver: true,
         line: 10,
         preset: 'nginx-hash',
         options: { key: '${args}' },
