@@ -3,7 +3,6 @@
 import { MIB } from '../../common/numbers';
 import { containerMemory } from '../ensemble/allocatable';
 import { memoryFor } from '../ensemble/heap';
-import { startupSeconds } from '../ensemble/timeouts';
 import { goalUsage } from '../goal';
 import type { EnsembleInput } from '../inputs/inputFields';
 import { describeResources, type LoadedEnsemble } from './ensembleGoals';
@@ -29,7 +28,6 @@ export function measureSettings(input: EnsembleInput, planned: Evaluation, grown
     heap: sizing.heap.needed / machine.heap.size,
     containerMemory: container ? processOf(grown) / container.mebibytes : 0,
     initLimit: hasFollowers ? followerStartMs / (timeouts.initLimit * timeouts.tickTime) : 0,
-    startupProbe: container ? followerStartMs / 1000 / startupSeconds(timeouts) : 0,
     sessionTimeout: neededSessionMs / load.shortestSessionMs,
     // Snapshots get both larger and more frequent, until they fill the disk or its bandwidth.
     snapCount: Math.max(

@@ -96,7 +96,6 @@ function nameSetting({ name }: SettingHeadroom): string {
   const names: Partial<Record<typeof name, string>> = {
     heap: l10n.t('the heap'),
     containerMemory: l10n.t('the containers’ memory limit'),
-    startupProbe: l10n.t('the startup probe’s time limit'),
     sessionTimeout: l10n.t('the clients’ session timeout'),
     openFiles: l10n.t('the open file limit'),
     'jute.maxbuffer': l10n.t('jute.maxbuffer on servers and clients'),

@@ -1,11 +1,8 @@
 import type { ServerRole } from '../../../common/serverLine';
-import { startupSeconds } from '../../ensemble/timeouts';
 import type { PlanFacts } from '../../report/plan';
-import { effectiveSettings } from '../common/effective';
 import { containerResources } from '../common/resources';
 import { reason, yamlText } from '../common/text';
 import { SECURE_PORT } from '../common/tls';
-import { cfgNumber } from '../common/zooCfgParse';
 import { METRICS_PORT } from '../common/zooKeys';
 import { IMAGE, type Variable, variableValue } from './container';
 import type { VolumeClaims } from './kubernetesClaims';
@@ -153,7 +150,7 @@ function container(facts: PlanFacts, set: PodSet): string[] {
     '            allowPrivilegeEscalation: false',
     '            capabilities:',
     '              drop: ["ALL"]',
-    ...probes(facts),
+    ...probes(),
     '          volumeMounts:',
     '            - name: data',
     '              mountPath: /data',
@@ -181,17 +178,14 @@ export const READY = check('monitor', 'server_state');
 export const PRINT_ROLE = String.raw`bash -c 'exec 3<>/dev/tcp/127.0.0.1/8080; printf "GET /commands/monitor HTTP/1.0\r\n\r\n" >&3; grep -o "server_state[^,]*" <&3 | grep -oE "leader|follower|observer|standalone"; grep -o "^server[.][0-9]*" /conf/zoo.cfg'`;
 
 const START_PERIOD = 10;
+/** Not an estimate, since a server that needs longer is killed at every start, and never recovers. */
+const START_MINUTES = 30;
 
 /** Generates the startup, readiness and liveness probes. */
-function probes(facts: PlanFacts): string[] {
-  const { cfg } = effectiveSettings(facts);
-  const initLimit = cfgNumber(cfg, 'initLimit') ?? facts.computed.sizing.timeouts.initLimit;
-  const tickTime = cfgNumber(cfg, 'tickTime') ?? facts.computed.sizing.timeouts.tickTime;
-  const start = Math.ceil((initLimit * tickTime) / 1000);
-  const tries = Math.ceil(startupSeconds(facts.computed.sizing.timeouts) / START_PERIOD);
+function probes(): string[] {
   return [
-    `          ${reason(`a server does not respond while it loads its snapshot, which may take up to initLimit × tickTime = ${start} s`)}`,
-    ...probe('startupProbe', ALIVE, START_PERIOD, tries),
+    `          ${reason(`a server does not respond while it loads its data, so it gets ${START_MINUTES} minutes`)}`,
+    ...probe('startupProbe', ALIVE, START_PERIOD, (60 * START_MINUTES) / START_PERIOD),
     ...probe('readinessProbe', READY, 5, 3),
     ...probe('livenessProbe', ALIVE, 20, 3),
   ];

@@ -143,14 +143,14 @@ describe('kubernetes.yml', () => {
     }
   });
 
-  it('allows at least initLimit for startup before the liveness probe applies', () => {
+  it('doesn’t kill a server that takes ten times initLimit to start', () => {
     const slow = sampleFacts('queue', { sessionTimeoutMs: 40_000, snapCount: 1_000_000 });
     for (const facts of [sampleFacts('queue'), slow]) {
       const { initLimit, tickTime } = facts.computed.sizing.timeouts;
       const [container] =
         setsOf(yamlOf('kubernetes.yml', facts))[0]?.spec.template.spec.containers ?? [];
       const { periodSeconds = 0, failureThreshold = 0 } = container?.startupProbe ?? {};
-      expect(periodSeconds * failureThreshold).toBeGreaterThan((initLimit * tickTime) / 1000);
+      expect(periodSeconds * failureThreshold).toBeGreaterThan((10 * initLimit * tickTime) / 1000);
       expect(container?.livenessProbe.periodSeconds).toBe(20);
     }
   });

@@ -273,13 +273,6 @@ describe('a setting', SLOW, () => {
         memoryFor(heapBytes, { ...load, ...sizing.heap, tls }) >
         MIB * read(/(?:memory|mem_limit): "?(\d+)m/i),
       initLimit: followerStartMs > read(/^initLimit=(\d+)/m) * read(/^tickTime=(\d+)/m),
-      startupProbe:
-        followerStartMs / 1000 >
-        read(
-          /start_period: (\d+)s/,
-          read(/startupProbe:[^]*?periodSeconds: (\d+)/) *
-            read(/startupProbe:[^]*?failureThreshold: (\d+)/),
-        ),
       sessionTimeout: neededSessionMs > load.shortestSessionMs,
       snapCount: misses('ensemble.disk') || shape.usage.disk + shape.restartUsage.disk > 200e6,
       globalOutstandingLimit: misses('limit.outstanding'),
@@ -313,11 +306,7 @@ describe('a setting', SLOW, () => {
 
   const roomy = { memoryBytes: 64 * GIB, diskBytes: 500 * GIB, runsOn: 'kubernetes' };
   test.each<[SettingName[], Draft['ownLoad'], object]>([
-    [
-      ['heap', 'initLimit', 'startupProbe', 'snapCount'],
-      { znodes: 1e6, writesPerSecond: 100 },
-      roomy,
-    ],
+    [['heap', 'initLimit', 'snapCount'], { znodes: 1e6, writesPerSecond: 100 }, roomy],
     [
       ['containerMemory', 'openFiles', 'jute.maxbuffer'],
       { sessions: 5000, maxChildren: 9000 },
