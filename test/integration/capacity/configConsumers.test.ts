@@ -76,7 +76,7 @@ describe('generated files with the real programs that read them', () => {
       { address: '[::1]:11211' },
       { address: '[::1]:80', weight: 0 },
     ];
-    const config = poolConfig({ servers, preset, options, maxConnections: 20 });
+    const config = poolConfig({ servers, preset, options });
     if (isProblems(config)) throw new Error(config[0]?.message);
     await check(config.text);
     // Make sure that the check can actually fail.

@@ -1,8 +1,7 @@
 import type { PlanFacts } from '../report/plan';
 import type { ConfigTarget, ExistingFiles } from './common/file';
-import { poolName } from './common/names';
 import { DEPLOYMENT_TARGETS } from './deployment';
-import { poolFiles } from './targets/poolFiles';
+import { poolFilePath } from './targets/poolFiles';
 
 /**
  * Returns what to write to a folder: the files of the plan's deployment, and the optional ones that
@@ -16,11 +15,11 @@ export async function findTargets(
   read: (paths: readonly string[]) => Promise<ExistingFiles>,
 ): Promise<ConfigTarget[]> {
   const targets = [...DEPLOYMENT_TARGETS[facts.input.ensemble.runsOn]];
-  const pool = poolFiles(facts, { planFile: '', name: poolName(name) }).map(({ path }) => path);
+  const pool = poolFilePath(facts, name);
   const signs = [
     ['metrics', ['zoo.cfg'], /^metricsProvider\.className=.*PrometheusMetricsProvider/m],
     ['prometheus', ['prometheus-rules.yml'], /Workbench for Apache ZooKeeper/],
-    ['pool', pool, /Workbench for Apache ZooKeeper/],
+    ['pool', pool ? [pool] : [], /Workbench for Apache ZooKeeper/],
   ] as const;
   for (const [target, paths, sign] of signs) {
     if ([...(await read(paths)).values()].some((text) => sign.test(text))) targets.push(target);

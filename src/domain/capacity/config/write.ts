@@ -10,7 +10,6 @@ import type { PlanFacts } from '../report/plan';
 import { memoryMiB, neededMiB } from './common/facts';
 import type { ConfigTarget, ExistingFiles, TargetOptions } from './common/file';
 import { PORT_KEYS } from './common/hostKeys';
-import { poolName } from './common/names';
 import { readServerList, type ServerList } from './common/serverList';
 import {
   addPlanHosts,
@@ -148,7 +147,7 @@ function generateForRunning(facts: PlanFacts, options: WriteOptions): Result<Gen
 }
 
 function generateFiles(plan: PlanFacts, options: WriteOptions): Result<GeneratedFiles> {
-  const { existing, planFile, name, localPorts, hosts = [] } = options;
+  const { existing, planFile, localPorts, hosts = [] } = options;
   const { tls } = plan.input.ensemble;
   const usesList = SERVER_LIST_TARGETS.some((target) => options.targets.has(target));
   const list = readServerList(usesList ? existing : new Map());
@@ -186,7 +185,7 @@ function generateFiles(plan: PlanFacts, options: WriteOptions): Result<Generated
     kubernetes: () => kubernetes(facts, { ...options, hasTls: hasTlsInPods }),
     systemd: () => written(systemd(facts, options)),
     prometheus: () => written(...prometheusFiles(facts, servers, options, hasKubernetes)),
-    pool: () => written(...poolFiles(facts, { planFile, name: poolName(name) })),
+    pool: () => poolFiles(facts, options),
     summary: () => {
       const notes = options.targets.has('zoo') ? cfg.notes : [];
       const caveats = [...keptNotes, ...notes].filter(contradictsPlan);

@@ -15,9 +15,6 @@ export interface ProxyPool {
   /** A preset ID from `POOL_PROGRAMS`. */
   readonly preset: string;
   readonly options?: Options;
-  /** Maximum connections per server, if the proxy supports a limit. */
-  readonly maxConnections?: number;
-  readonly requestTimeoutMs?: number;
   /**
    * Whether the keys of a failed server move to the others. That suits a cache, but would send a
    * data store's requests to servers that lack the data. Omit it for the proxy's usual behavior.
@@ -72,6 +69,9 @@ const POOL_PROGRAMS: readonly PoolProgram[] = [
   },
 ];
 
+const findProxy = (preset: string): PoolProgram | undefined =>
+  POOL_PROGRAMS.find(({ presets }) => presets.includes(preset));
+
 const NAME = /^[A-Za-z0-9_][\w.-]{0,62}$/;
 const MAX_PROBLEMS = 20;
 
@@ -79,8 +79,11 @@ const MAX_PROBLEMS = 20;
  * Returns the name of the proxy for a preset, or undefined if no config can be generated for it.
  */
 export function poolProgramOf(preset: string): string | undefined {
-  return POOL_PROGRAMS.find(({ presets }) => presets.includes(preset))?.program;
+  return findProxy(preset)?.program;
 }
+
+/** Returns how the name of a preset's config file ends, or undefined if it has no such file. */
+export const poolFileSuffix = (preset: string): string | undefined => findProxy(preset)?.suffix;
 
 /**
  * Generates a proxy config that places keys exactly as the preset does. Servers that are down
@@ -88,7 +91,7 @@ export function poolProgramOf(preset: string): string | undefined {
  * token or line.
  */
 export function poolConfig(input: ProxyPool): Result<PoolConfig> {
-  const found = POOL_PROGRAMS.find(({ presets }) => presets.includes(input.preset));
+  const found = findProxy(input.preset);
   if (!found) {
     const message = l10n.t('No configuration can be written for the preset "{0}".', input.preset);
     return [{ code: 'pool.preset', message, where: 'preset' }];
@@ -97,14 +100,12 @@ export function poolConfig(input: ProxyPool): Result<PoolConfig> {
   if (isProblems(placement)) return placement;
   const problems = [...nameProblems(input), ...input.servers.flatMap(serverProblems(found))];
   if (problems.length > 0) return problems.slice(0, MAX_PROBLEMS);
-  const { name = 'pool', requestTimeoutMs = 5_000, ejects } = input;
+  const { name = 'pool', ejects } = input;
   const text = found.write({
     name,
     servers: input.servers.map((server) => ({ ...server, weight: server.weight ?? 1 })),
     preset: input.preset,
     options: placement.options,
-    maxConnections: input.maxConnections && Math.max(1, Math.round(input.maxConnections)),
-    requestTimeoutMs: Math.max(1, Math.round(requestTimeoutMs)),
     ejects,
   });
   return { program: found.program, fileName: `${name}.${found.suffix}`, text };
@@ -158,18 +159,23 @@ interface CheckedPool {
   readonly preset: string;
   /** All options, with defaults applied. */
   readonly options: Options;
-  readonly maxConnections: number | undefined;
-  readonly requestTimeoutMs: number;
   readonly ejects: boolean | undefined;
 }
 
-const CONNECT_TIMEOUT_MS = 1_000;
+/** Envoy's default. HAProxy has none. */
+const CONNECT_TIMEOUT = '5s';
+/** nginx's default. HAProxy has none. */
+const HTTP_TIMEOUT = '60s';
+/**
+ * Without a timeout, twemproxy waits forever for a hung server. With a short one, it ejects a server
+ * that only paused, which then returns with old values.
+ */
+const TWEMPROXY_TIMEOUT_MS = 5_000;
 
 type PoolServer = CheckedPool['servers'][number];
 
 const lines = (...texts: readonly (string | false | undefined)[]): string =>
   `${texts.filter((text) => typeof text === 'string').join('\n')}\n`;
-const seconds = (ms: number): string => `${ms / 1000}s`;
 /** Lists down servers as comments, for proxies that cannot mark a server as down. */
 const downServerComments = ({ servers }: CheckedPool, indent: string): string[] =>
   servers
@@ -196,7 +202,7 @@ function writeTwemproxy(pool: CheckedPool): string {
     `  distribution: ${preset === 'twemproxy-modula' ? 'modula' : 'ketama'}`,
     '  # Ejecting a server moves its keys while it is down; false keeps every key where it is.',
     `  auto_eject_hosts: ${pool.ejects === true}`,
-    `  timeout: ${pool.requestTimeoutMs}`,
+    `  timeout: ${TWEMPROXY_TIMEOUT_MS}`,
     '  servers:',
     ...servers
       .filter(isUp)
@@ -221,15 +227,14 @@ function writeHaproxy(pool: CheckedPool): string {
     balance === '' && `    ${HAPROXY_KEYS}`,
     `    balance ${balance || 'hdr(x-key)'}`,
     `    hash-type ${method} ${options['hash']}${options['avalanche'] === true ? ' avalanche' : ''}`,
-    `    timeout connect ${CONNECT_TIMEOUT_MS}ms`,
-    `    timeout server ${pool.requestTimeoutMs}ms`,
+    `    timeout connect ${CONNECT_TIMEOUT}`,
+    `    timeout server ${HTTP_TIMEOUT}`,
     hasNames && '    # Start even if some host names cannot be resolved.',
     hasNames && '    default-server init-addr last,libc,none',
     ...toMembers(servers).map(({ server, id }) => {
-      const limit = pool.maxConnections === undefined ? '' : ` maxconn ${pool.maxConnections}`;
       const weight = isUp(server) ? (server.weight ?? 1) : 0;
       const name = server.name ?? (names.has(`s${id}`) ? `server-${id}` : `s${id}`);
-      return `    server ${name} ${server.address} id ${id} weight ${weight}${limit}${pool.ejects === false ? '' : ' check'}`;
+      return `    server ${name} ${server.address} id ${id} weight ${weight}${pool.ejects === false ? '' : ' check'}`;
     }),
   );
 }
@@ -247,7 +252,6 @@ function nginxMethod({ preset, options }: CheckedPool): string[] {
 
 /** Generates an nginx upstream. */
 function writeNginx(pool: CheckedPool): string {
-  const limit = pool.maxConnections === undefined ? '' : ` max_conns=${pool.maxConnections}`;
   const fails = pool.ejects === false ? ' max_fails=0' : '';
   return lines(
     `upstream ${pool.name} {`,
@@ -256,7 +260,7 @@ function writeNginx(pool: CheckedPool): string {
       '    # Also set "proxy_next_upstream off;" wherever this upstream is used.',
     ...pool.servers.filter(hasWeight).map((server) => {
       const down = isUp(server) ? '' : ' down';
-      return `    server ${server.address} weight=${server.weight}${limit}${fails}${down};`;
+      return `    server ${server.address} weight=${server.weight}${fails}${down};`;
     }),
     ...downServerComments(
       { ...pool, servers: pool.servers.filter((server) => !hasWeight(server)) },
@@ -277,7 +281,7 @@ function writeEnvoy(pool: CheckedPool): string {
     '  clusters:',
     `    - name: ${yamlText(pool.name)}`,
     `      type: ${isStatic ? 'STATIC' : 'STRICT_DNS'}`,
-    `      connect_timeout: ${seconds(CONNECT_TIMEOUT_MS)}`,
+    `      connect_timeout: ${CONNECT_TIMEOUT}`,
     ...(preset === 'envoy-maglev'
       ? [
           '      lb_policy: MAGLEV',
@@ -292,13 +296,6 @@ function writeEnvoy(pool: CheckedPool): string {
           `        maximum_ring_size: ${options['maximum_ring_size']}`,
         ]),
     '      # The hash_policy of each route defines what is hashed.',
-    ...(pool.maxConnections === undefined
-      ? []
-      : [
-          '      circuit_breakers:',
-          '        per_host_thresholds:',
-          `          - max_connections: ${pool.maxConnections}`,
-        ]),
     // By default, Envoy ejects at most 10% of the hosts, and ignores health once half are down.
     ...(pool.ejects === true
       ? [

@@ -1,86 +1,95 @@
-import { isProblems } from '../../../common/problem';
+import { isProblems, type Result } from '../../../common/problem';
 import type { Server } from '../../../rings/placement/types';
-import { parseAddress } from '../../../znodes/connection/address';
 import { poolUse } from '../../inputs/inputFields';
-import { countPrimaries, poolState } from '../../pool/sizing';
+import { countPrimaries } from '../../pool/sizing';
 import type { PlanFacts } from '../../report/plan';
-import { because } from '../common/facts';
-import type { ConfigFile } from '../common/file';
 import { generatedFile } from '../common/generated';
+import { poolName } from '../common/names';
 import { reason } from '../common/text';
-import { poolConfig, poolProgramOf } from './pool';
+import { type WriteResult, written } from '../common/writeResult';
+import { poolConfig, poolFileSuffix, poolProgramOf } from './pool';
 import { planLine } from './zooCfg';
 
-/** Default ports by pool workload, for servers without a known address. */
-const PORTS = { cache: 11_211, metadata: 8_020, queue: 9_092, database: 9_042 } as const;
+const HTTP_PORT = 8080;
+const MEMCACHED_PORT = 11_211;
 const REDIS_PORT = 6379;
 
-/** The proxy timeout as a multiple of the p99.9 response time. */
-const TIMEOUT_FACTOR = 3;
-const MIN_TIMEOUT_MS = 100;
+/**
+ * Returns the path of the proxy's file, or undefined if the plan has no pool servers or its preset
+ * is not for a supported proxy.
+ * @param name the ensemble's name
+ */
+export function poolFilePath({ input, computed }: PlanFacts, name: string): string | undefined {
+  const suffix = poolFileSuffix(input.pool.preset);
+  return computed.order?.chosen && suffix ? `pool/${poolName(name)}.${suffix}` : undefined;
+}
+
+/** Returns the section of `PLAN.md` about the proxy's file. Empty if the plan can't have one. */
+export function proxyInstructions(facts: PlanFacts, name: string): string[] {
+  const path = poolFilePath(facts, name);
+  if (path === undefined) return [];
+  return [
+    '# Configure the pool’s proxy',
+    '',
+    `Copy the optional file \`${path}\` into the proxy’s configuration.`,
+    ...usageNotes(facts, path),
+  ];
+}
+
+const usageNotes = (facts: PlanFacts, path: string): string[] => [
+  'This file only places keys, and is for a new pool. In a running pool, it can move most keys.',
+  `To see how many, run \`zkw ring move --pool CURRENT_FILE --to ${path}\`.`,
+  isTwemproxy(facts)
+    ? 'It is for memcached or Redis. With Redis, run one process per core, and list each in your copy.'
+    : 'It is for HTTP only.',
+];
 
 /**
- * Generates the proxy config for the plan's server pool. Returns no files if the plan has no pool servers
- * or its preset is not for a supported proxy.
+ * Generates the file at `poolFilePath`, if any, or returns what can't be written, such as an
+ * address. It has no limit or timeout from the plan's estimates: a proxy would enforce them by
+ * refusing requests and moving keys.
  */
 export function poolFiles(
   facts: PlanFacts,
-  { planFile, name }: { readonly planFile: string; readonly name: string },
-): ConfigFile[] {
+  options: { readonly planFile: string; readonly name: string },
+): Result<WriteResult> {
   const pool = facts.computed.order?.chosen;
+  const path = poolFilePath(facts, options.name);
+  if (pool === undefined || path === undefined) return written();
   const { pool: input } = facts.input;
-  const use = poolUse(facts.input);
-  if (pool === undefined || use === undefined) return [];
-  if (poolProgramOf(input.preset) === undefined) return [];
-  const busiest = poolState(pool.load, pool.size.survivors);
-  const busy = Math.ceil(busiest.hottest * busiest.quantile(0.99));
-  const p999 = busiest.quantile(0.999);
-  const timeoutMs = Math.max(MIN_TIMEOUT_MS, input.responseGoalMs, TIMEOUT_FACTOR * 1000 * p999);
+  const name = poolName(options.name);
   const primaries = countPrimaries(pool);
   const hasReplicas = primaries < pool.size.servers;
-  const ejects = use === 'cache' && !hasReplicas;
-  const isRedis = knownAddresses(facts).some((address) => address.endsWith(`:${REDIS_PORT}`));
+  const ejects = poolUse(facts.input) === 'cache' && !hasReplicas;
   const config = poolConfig({
     name,
-    servers: listPoolServers(facts, name, isRedis ? REDIS_PORT : PORTS[use], primaries),
+    servers: listPoolServers(facts, name, primaries),
     preset: input.preset,
     options: input.presetOptions,
-    maxConnections: pool.type.cores + busy,
-    requestTimeoutMs: timeoutMs,
     ejects,
   });
-  if (isProblems(config)) return [];
+  if (isProblems(config)) {
+    return config.map(({ code, message }) => ({ code, message: `${path}: ${message}` }));
+  }
   const lines = [
-    reason(planLine(facts, planFile)),
-    reason(`${pool.size.servers} servers: ${because(facts, 'pool.servers')}`),
-    reason(
-      `Connection limit, if supported: ${pool.type.cores} cores plus ${busy} requests waiting on the busiest server (99th percentile).`,
-    ),
-    reason(
-      `Timeout, if supported: ${TIMEOUT_FACTOR} times the p99.9 response time, but no less than the goal or ${MIN_TIMEOUT_MS} ms.`,
-    ),
+    reason(planLine(facts, options.planFile)),
+    ...usageNotes(facts, path).map((note) => reason(note)),
     reason(
       ejects
         ? 'A failed server is ejected, and its keys move to the others. It may return with stale items.'
         : 'A failed server is not ejected, since others may lack its data. The plan assumes that the store fails over to a copy.',
     ),
-    ...(hasReplicas
-      ? [
-          reason(
-            'Every server here is a shard, so list only the primaries. They are sized to serve all reads.',
-          ),
-        ]
-      : []),
-    ...(knownAddresses(facts).length < primaries
+    ...(hasReplicas ? [reason('Every server here is a shard, so list only the primaries.')] : []),
+    ...(input.serverAddresses.length < primaries
       ? [reason('Servers without a known address have placeholder names.')]
       : []),
     ...config.text.replace(/\n$/, '').split('\n'),
-    ...(config.program === 'twemproxy' ? protocolLines(isRedis) : []),
+    ...(isTwemproxy(facts) ? protocolLines(hasRedisPort(facts)) : []),
     ...capLines(facts),
   ];
   const key = KEY_OPTIONS[config.program] ?? 'the hash';
   const place = `the plan: pool.serverAddresses has the servers, and pool.presetOptions ${key}`;
-  return [generatedFile(`pool/${config.fileName}`, place, lines)];
+  return written(generatedFile(path, place, lines));
 }
 
 const KEY_OPTIONS: Readonly<Record<string, string>> = {
@@ -88,14 +97,17 @@ const KEY_OPTIONS: Readonly<Record<string, string>> = {
   nginx: 'the hash key, as in {"key": "$arg_id"}',
 };
 
-const knownAddresses = ({ input }: PlanFacts): string[] =>
-  input.pool.serverAddresses
-    .map((address) => parseAddress(address))
-    .filter((address) => address !== undefined);
+const isTwemproxy = ({ input }: PlanFacts): boolean =>
+  poolProgramOf(input.pool.preset) === 'twemproxy';
+
+const hasRedisPort = ({ input }: PlanFacts): boolean =>
+  input.pool.serverAddresses.some((address) => address.endsWith(`:${REDIS_PORT}`));
 
 /** Lists the pool's servers, with placeholder names for unknown addresses. */
-function listPoolServers(facts: PlanFacts, name: string, port: number, planned: number): Server[] {
-  const known = knownAddresses(facts);
+function listPoolServers(facts: PlanFacts, name: string, planned: number): Server[] {
+  const known = facts.input.pool.serverAddresses;
+  const cachePort = hasRedisPort(facts) ? REDIS_PORT : MEMCACHED_PORT;
+  const port = isTwemproxy(facts) ? cachePort : HTTP_PORT;
   const count = Math.max(known.length, planned);
   return Array.from({ length: count }, (_, at) => ({
     address: known[at] ?? `${name}-${at + 1}:${port}`,

@@ -22,6 +22,7 @@ import {
   machineInstructions,
 } from './install';
 import { kubernetesSteps } from './kubernetes';
+import { proxyInstructions } from './poolFiles';
 import { machinePorts } from './ports';
 import { purchaseRequest } from './purchase';
 import { changesMembership, findRunbook, restartInstructions, runbook } from './runbook';
@@ -104,6 +105,7 @@ export function summary(
         )
       : []),
     ...part(chartValues(facts)),
+    ...part(proxyInstructions(facts, name)),
   ];
   return generatedFile('PLAN.md', 'the plan, and notes in a file of your own', parts);
 }

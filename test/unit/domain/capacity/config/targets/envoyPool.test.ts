@@ -22,9 +22,8 @@ const whole = (minimum: number, maximum: number): Schema => ({ type: 'integer', 
 const UINT32 = 4_294_967_295;
 const RING = 8_388_608;
 
-// Names, types and limits come from envoyproxy/envoy: api/envoy/config/cluster/v3/cluster.proto and
-// circuit_breaker.proto, endpoint/v3/endpoint_components.proto, core/v3/address.proto and
-// base.proto.
+// Names, types and limits come from envoyproxy/envoy: api/envoy/config/cluster/v3/cluster.proto,
+// endpoint/v3/endpoint_components.proto, core/v3/address.proto and base.proto.
 const endpoint = message(
   {
     endpoint: message({
@@ -54,9 +53,6 @@ const cluster = message(
       maximum_ring_size: whole(0, RING),
     }),
     maglev_lb_config: message({ table_size: whole(2, 5_000_011) }),
-    circuit_breakers: message({
-      per_host_thresholds: listOf(message({ max_connections: whole(0, UINT32) })),
-    }),
     outlier_detection: message({ max_ejection_percent: whole(0, 100) }),
     common_lb_config: message({ healthy_panic_threshold: message({ value: whole(0, 100) }) }),
     load_assignment: message(
@@ -90,7 +86,6 @@ describe('Envoy cluster config', () => {
       const config = poolConfig({
         servers: SERVERS,
         preset,
-        maxConnections: 9,
         name: 'null.1',
         ejects: true,
       });

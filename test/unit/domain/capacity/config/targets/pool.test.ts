@@ -47,18 +47,18 @@ describe('pool configuration', () => {
   });
 
   it('keeps twemproxy at one connection per server, so that a get can’t overtake a set', () => {
-    const text = textOf({ servers: SERVERS, preset: 'twemproxy-ketama', maxConnections: 7 });
+    const text = textOf({ servers: SERVERS, preset: 'twemproxy-ketama' });
     expect(text).not.toContain('server_connections');
   });
 
   it('sets explicit server IDs for HAProxy', () => {
     const servers = [...SERVERS, { address: '[::1]:80', id: 1 }];
-    const text = textOf({ servers, preset: 'haproxy-consistent', maxConnections: 40 });
+    const text = textOf({ servers, preset: 'haproxy-consistent' });
     expect(text.match(/ {4}server .*/g)).toEqual([
-      '    server s2 10.0.0.1:11211 id 2 weight 2 maxconn 40 check',
-      '    server s3 cache-2.example.com:11211 id 3 weight 1 maxconn 40 check',
-      '    server s4 10.0.0.3:11211 id 4 weight 0 maxconn 40 check',
-      '    server s1 [::1]:80 id 1 weight 1 maxconn 40 check',
+      '    server s2 10.0.0.1:11211 id 2 weight 2 check',
+      '    server s3 cache-2.example.com:11211 id 3 weight 1 check',
+      '    server s4 10.0.0.3:11211 id 4 weight 0 check',
+      '    server s1 [::1]:80 id 1 weight 1 check',
     ]);
     expect(text).toContain('hash-type consistent sdbm avalanche');
     const map = textOf({ servers: SERVERS, preset: 'haproxy-map', options: { balance: 'uri' } });
@@ -66,10 +66,10 @@ describe('pool configuration', () => {
   });
 
   it('adds “consistent” for nginx only with the consistent preset', () => {
-    const text = textOf({ servers: SERVERS, preset: 'nginx-consistent', maxConnections: 7 });
+    const text = textOf({ servers: SERVERS, preset: 'nginx-consistent' });
     expect(text).toContain('hash $request_uri consistent;');
-    expect(text).toContain('server 10.0.0.1:11211 weight=2 max_conns=7;');
-    expect(text).toContain('server 10.0.0.3:11211 weight=1 max_conns=7 down;');
+    expect(text).toContain('server 10.0.0.1:11211 weight=2;');
+    expect(text).toContain('server 10.0.0.3:11211 weight=1 down;');
     expect(textOf({ servers: SERVERS, preset: 'nginx-hash' })).toContain('hash $request_uri;');
   });
 
@@ -88,7 +88,7 @@ describe('pool configuration', () => {
   it.each([
     ['twemproxy-ketama', /auto_eject_hosts: true/],
     ['haproxy-consistent', / check$/m],
-    ['nginx-consistent', /max_conns=\d+;/],
+    ['nginx-consistent', /weight=\d+;/],
     ['envoy-maglev', /outlier_detection/],
   ])('ejects failed servers of a cache, but not of a data store, with %s', (preset, ejection) => {
     const ejecting = (['cache', 'metadata', 'queue', 'database'] as const).filter((name) => {
@@ -99,6 +99,32 @@ describe('pool configuration', () => {
       return ejection.test(file?.text ?? '');
     });
     expect(ejecting).toEqual(['cache']);
+  });
+
+  function plannedFiles(preset: string, serverAddresses: string[]) {
+    const facts = sampleFacts('cache');
+    const pool = { ...facts.input.pool, preset, presetOptions: {}, serverAddresses };
+    const targets = new Set(['pool', 'summary'] as const);
+    return generateFiles({ ...facts, input: { ...facts.input, pool } }, { targets });
+  }
+
+  it.each([
+    ['twemproxy-ketama', 11_211, 'one process per core'],
+    ['haproxy-consistent', 8080, 'HTTP only'],
+    ['nginx-consistent', 8080, 'HTTP only'],
+    ['envoy-maglev', 8080, 'HTTP only'],
+  ])('names the protocol of %s, and has no limit or capacity', (preset, port, note) => {
+    const [pool, summary] = plannedFiles(preset, []);
+    expect(pool?.text).toContain(`zookeeper-1:${port}`);
+    expect(pool?.text).not.toMatch(/max_?conn|busy|requests/);
+    expect(pool?.text).toContain(note);
+    expect(summary?.text).toContain(note);
+  });
+
+  it.each(['10.0.0.2:6379 server2', '10.0.0.2'])('refuses a plan’s address %j', (address) => {
+    expect(() => plannedFiles('twemproxy-ketama', ['10.0.0.1:6379', address])).toThrow(
+      'pool/zookeeper.twemproxy.yml: The address of server 2 is not host:port.',
+    );
   });
 
   it('can be generated only for presets of supported proxies', () => {
