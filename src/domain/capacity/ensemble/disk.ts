@@ -2,7 +2,7 @@ import { sumOf } from '../../common/arithmetic';
 import { GIB } from '../../common/numbers';
 import { tolerated } from '../../common/quorum';
 import type { EnsembleInput } from '../inputs/inputFields';
-import type { ZooKeeperLoad } from '../load/zooKeeperLoad';
+import { listWriters, type ZooKeeperLoad } from '../load/zooKeeperLoad';
 import { ceilSignificant } from '../rounding';
 import { atLeast, binomial } from './binomial';
 import { logRecordBytes, snapshotBytes } from './files';
@@ -25,14 +25,20 @@ type Files = Pick<ServerLoad, 'snapCount' | 'recordBytes' | 'snapshotBytes'>;
 
 const recordBytesOf = (load: ZooKeeperLoad): number => logRecordBytes({ type: 'create', ...load });
 
-/** Returns the bytes of a snapshot and of a log record, and the plan's `snapCount`. */
+const chooseSnapCount = (snapshot: number, recordBytes: number): number =>
+  Math.max(DEFAULT_SNAP_COUNT, ceilSignificant(snapshot / recordBytes));
+
+/** Returns the bytes of a snapshot and of a day's mean log record, and the plan's `snapCount`. */
 export function describeFiles({ snapCount }: EnsembleInput, load: ZooKeeperLoad): Files {
   const snapshot = snapshotBytes(load.znodes, load.sessions);
-  const recordBytes = recordBytesOf(load);
+  const countWrites = (writer: ZooKeeperLoad) => writtenIn(24, writer) + writer.burstWrites;
+  const writers = listWriters(load);
+  const logBytes = sumOf(writers, (writer) => countWrites(writer) * recordBytesOf(writer));
+  const recordBytes = logBytes > 0 ? logBytes / sumOf(writers, countWrites) : recordBytesOf(load);
   return {
     snapshotBytes: snapshot,
     recordBytes,
-    snapCount: snapCount || Math.max(DEFAULT_SNAP_COUNT, ceilSignificant(snapshot / recordBytes)),
+    snapCount: snapCount || chooseSnapCount(snapshot, recordBytes),
   };
 }
 
@@ -47,8 +53,10 @@ const writtenIn = (hours: number, { writes, averageWrites }: ZooKeeperLoad): num
   3600 * Math.min(writes * hours, averageWrites * 24 * Math.ceil(hours / 24));
 
 /** Returns the bytes that one write puts on the disk: its record, and its share of a snapshot. */
-export const diskBytesPerWrite = (files: Files): number =>
-  files.recordBytes + files.snapshotBytes / countPerRoll(files);
+export function diskBytesPerWrite(files: Files, writer: ZooKeeperLoad): number {
+  const recordBytes = recordBytesOf(writer);
+  return recordBytes + files.snapshotBytes / countPerRoll({ ...files, recordBytes });
+}
 
 /**
  * Estimates one server's disk space, in bytes. It needs room for the retained snapshots with their
@@ -56,17 +64,29 @@ export const diskBytesPerWrite = (files: Files): number =>
  * also covers a day without purging. With a separate log disk, sizes are for two equal disks.
  */
 export function estimateDisk(
-  { preAllocBytes, snapshotsKept, purgeIntervalHours, dedicatedLogDevice }: EnsembleInput,
+  {
+    preAllocBytes,
+    snapCount,
+    snapshotsKept,
+    purgeIntervalHours,
+    dedicatedLogDevice,
+  }: EnsembleInput,
   load: ZooKeeperLoad,
   files: Files,
 ) {
-  // One mean size would hide a restart's large writes among another application's small ones.
-  const writers = load.parts
-    ?.filter(({ writes, burstWrites }) => writes + burstWrites > 0)
-    .map((part) => ({ ...files, ...part, recordBytes: recordBytesOf(part) })) ?? [
-    { ...files, ...load },
-  ];
-  const spaceFor = (hours: number, keptLogBytes = bytesPerRoll(files)) => {
+  const writers = listWriters(load).map((writer) => ({
+    ...files,
+    ...writer,
+    ...(load.parts && { recordBytes: recordBytesOf(writer) }),
+  }));
+  // While the other applications are idle, the retained logs fill with the largest records.
+  const largest = Math.max(...writers.map(({ recordBytes }) => recordBytes));
+  const keptLogBytes = bytesPerRoll({
+    ...files,
+    recordBytes: largest,
+    snapCount: snapCount || chooseSnapCount(files.snapshotBytes, largest),
+  });
+  const spaceFor = (hours: number) => {
     const countWrites = (writer: ZooKeeperLoad) => writtenIn(hours, writer) + writer.burstWrites;
     const kept = snapshotsKept + 1;
     const rolls = kept + sumOf(writers, (writer) => countWrites(writer) / countPerRoll(writer));
@@ -78,15 +98,13 @@ export function estimateDisk(
     return { logs, used, total: dedicatedLogDevice ? 2 * Math.max(logs, snapshots) : used };
   };
   const unpurged = spaceFor(purgeIntervalHours + UNNOTICED_HOURS - 1);
-  // While the other applications are idle, the retained logs fill with the largest records.
-  const withLargestLogs = spaceFor(purgeIntervalHours, Math.max(0, ...writers.map(bytesPerRoll)));
   return {
     logBytesPerDay: sumOf(writers, (writer) => writtenIn(24, writer) * writer.recordBytes),
     /** What the files take, normally and after a day without purging. */
     used: spaceFor(purgeIntervalHours).used,
     unpurged: unpurged.used,
     needed: spaceFor(purgeIntervalHours).total,
-    recommended: Math.max(MARGIN * unpurged.total, withLargestLogs.total),
+    recommended: MARGIN * unpurged.total,
     /** The transaction logs' share of the space, for a separate volume. */
     logShare: unpurged.logs / unpurged.used,
   };

@@ -4,7 +4,14 @@
 import { sumOf } from '../../common/arithmetic';
 import { GIB, MIB } from '../../common/numbers';
 import { DEFAULT_MAX_BUFFER } from '../../znodes/maxBuffer';
-import { NO_LOAD, znodeCount, type ZnodeGroup, type ZooKeeperLoad } from '../load/zooKeeperLoad';
+import {
+  listWriters,
+  NO_LOAD,
+  splitLoad,
+  znodeCount,
+  type ZnodeGroup,
+  type ZooKeeperLoad,
+} from '../load/zooKeeperLoad';
 
 /** Just below 32 GiB, the JVM disables compressed references and every object gets larger. */
 export const MAX_HEAP = 31 * GIB;
@@ -85,6 +92,17 @@ export function multiHeap(bytes: number, write: Write, array = arrayHeap): numbe
   return 600 + 2 * array(bytes) + operations * (array(size) + OPERATION_BYTES);
 }
 
+/** Returns the heap bytes of an application's largest transaction, counting up to `max` bytes of it. */
+function largestTransactionHeap(load: ZooKeeperLoad, max: number, array: ArraySize): number {
+  const dataBytes = Math.max(load.dataBytes, Math.min(max, load.largestDataBytes));
+  return Math.max(
+    writeHeap({ pathBytes: load.pathBytes, dataBytes }, array),
+    load.largestTransactionBytes > load.largestDataBytes
+      ? multiHeap(Math.min(max, load.largestTransactionBytes), load, array)
+      : 0,
+  );
+}
+
 /** A server keeps the serialized replies for the last 400 znodes and child lists that were read. */
 function cachedReplies(load: ZooKeeperLoad, array: ArraySize): number {
   let room = RESPONSE_CACHE_ENTRIES;
@@ -104,18 +122,31 @@ function cachedReplies(load: ZooKeeperLoad, array: ArraySize): number {
  * Returns what that adds to `cachedReplies`.
  */
 function staleReplies(load: ZooKeeperLoad, array: ArraySize): number {
-  if (load.writes === 0) return 0;
-  const full = RESPONSE_CACHE_ENTRIES * (array(load.dataBytes) + array(load.replacedListBytes));
+  const sizes = splitLoad(load).flatMap(({ writes, dataBytes }) => (writes > 0 ? dataBytes : []));
+  if (sizes.length === 0) return 0;
+  const full = RESPONSE_CACHE_ENTRIES * (array(Math.max(...sizes)) + array(load.replacedListBytes));
   return Math.max(0, full - cachedReplies(load, array));
 }
 
 /** Replies wait in memory while the network is busy. Assumed: one for each client that is reading. */
 function pendingReplies(load: ZooKeeperLoad, array: ArraySize): number {
-  const of = (reads: number, bytes: number) => Math.min(load.sessions, reads) * array(bytes);
-  return Math.max(
-    of(load.reads, load.replyBytes),
-    of(load.burstReads, load.burstReplyBytes),
-    of(load.stormReads, load.stormBytes / Math.max(1, load.stormReads)),
+  return sumOf(splitLoad(load), (part) => {
+    const of = (reads: number, bytes: number) => Math.min(part.sessions, reads) * array(bytes);
+    return Math.max(
+      of(part.reads, part.replyBytes),
+      of(part.burstReads, part.burstReplyBytes),
+      of(part.stormReads, part.stormBytes / Math.max(1, part.stormReads)),
+    );
+  });
+}
+
+/** Each watch has two set entries and a copy of its path. Each watched path has a set. */
+function watchHeap({ znodes, watches, watchedPaths, pathBytes }: ZooKeeperLoad): number {
+  const meanPath =
+    sumOf(znodes, (group) => group.count * group.pathBytes) / Math.max(1, znodeCount(znodes));
+  return (
+    watches * (80 + stringHeap(Math.max(meanPath, pathBytes))) +
+    Math.min(watches, watchedPaths) * 136
   );
 }
 
@@ -135,22 +166,20 @@ export function liveHeap(
   { tls, queuedWrites }: Omit<HeapServer, 'stalledWrites'> = { tls: false, queuedWrites: 0 },
   array = arrayHeap,
 ) {
-  const { znodes, watches, watchedPaths, sessions } = load;
-  const meanPath =
-    sumOf(znodes, (group) => group.count * group.pathBytes) / Math.max(1, znodeCount(znodes));
+  const { znodes, sessions } = load;
+  const queuedWrite = Math.max(...listWriters(load).map((writer) => writeHeap(writer, array)));
   const terms = {
     znodes:
       sumOf(znodes, (group) => group.count * znodeHeap(group, array)) +
       load.distinctAcls * ACL_BYTES,
-    // Each watch has two set entries and a copy of its path. Each watched path has a set.
-    watches:
-      watches * (80 + stringHeap(Math.max(meanPath, load.pathBytes))) +
-      Math.min(watches, watchedPaths) * 136,
+    watches: sumOf(splitLoad(load), watchHeap),
     connections: tls
       ? sessions * TLS_CONNECTION_BYTES + NETTY_POOLS * array(NETTY_POOL_BYTES)
       : sessions * CONNECTION_BYTES,
     requests:
-      (COMMIT_LOG_COUNT + queuedWrites) * writeHeap(load, array) + cachedReplies(load, array),
+      COMMIT_LOG_COUNT * writeHeap(load, array) +
+      queuedWrites * queuedWrite +
+      cachedReplies(load, array),
   };
   return { ...terms, total: EMPTY_SERVER_BYTES + sumOf(Object.values(terms), (term) => term) };
 }
@@ -206,20 +235,12 @@ const smallestHeap = (size: (array: ArraySize) => number): number =>
  */
 export function estimateHeap(load: ZooKeeperLoad, server: HeapServer) {
   const stalled = { ...server, queuedWrites: server.stalledWrites };
-  const largestUpTo = (max: number, array: ArraySize): number =>
-    Math.max(
-      writeHeap(
-        { ...load, dataBytes: Math.max(load.dataBytes, Math.min(max, load.largestDataBytes)) },
-        array,
-      ),
-      load.largestTransactionBytes > load.largestDataBytes
-        ? multiHeap(Math.min(max, load.largestTransactionBytes), load, array)
-        : 0,
-    );
-  const largestStated = (array: ArraySize): number => largestUpTo(load.maxRunBytes, array);
+  const parts = splitLoad(load);
+  const largestStated = (array: ArraySize): number =>
+    Math.max(...parts.map((part) => largestTransactionHeap(part, part.maxRunBytes, array)));
   const largestPermitted = (array: ArraySize): number =>
     Math.max(
-      largestUpTo(Infinity, array),
+      ...parts.map((part) => largestTransactionHeap(part, Infinity, array)),
       multiHeap(DEFAULT_MAX_BUFFER, UNSTATED_OPERATION, array),
     );
   const heapWith = (factor: number, transaction: (array: ArraySize) => number): number =>

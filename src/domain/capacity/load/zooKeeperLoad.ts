@@ -105,6 +105,18 @@ export const AVERAGE_WRITE_SHARE = 1 / 3;
 export const hasBurst = ({ burstReads, burstWrites }: ZooKeeperLoad): boolean =>
   burstReads + burstWrites > 0;
 
+/**
+ * Returns the load of each application. Size a resource from these: in a mean, one application's
+ * small requests would hide another's large ones.
+ */
+export const splitLoad = (load: ZooKeeperLoad): readonly ZooKeeperLoad[] => load.parts ?? [load];
+
+/** Like `splitLoad`, but leaves out the applications that never write, unless none does. */
+export function listWriters(load: ZooKeeperLoad): readonly ZooKeeperLoad[] {
+  const writers = splitLoad(load).filter(({ writes, burstWrites }) => writes + burstWrites > 0);
+  return writers.length > 0 ? writers : [load];
+}
+
 /** Average writes per second over a day with one burst. Used to weight the mean sizes. */
 const dailyWriteRate = ({ writes, burstWrites }: ZooKeeperLoad): number =>
   writes + burstWrites / 86_400;
@@ -159,7 +171,7 @@ export function combineLoads(a: ZooKeeperLoad, b: ZooKeeperLoad): ZooKeeperLoad 
     distinctAcls: a.distinctAcls + b.distinctAcls,
     stormReads,
     stormBytes,
-    parts: [a, b].flatMap((load) => load.parts ?? load),
+    parts: [a, b].flatMap(splitLoad),
   };
 }
 

@@ -1,6 +1,6 @@
 // Chooses the voters, and works out what the load takes from the servers at two operating points:
 // the normal peak, and a full restart of the clients. A restart is a fixed amount of work, which
-// lasts as long as its scarcest resource needs.
+// is spread over the target time, unless its scarcest resource needs longer.
 
 import { sumOf } from '../../common/arithmetic';
 import { isProblems, type Result } from '../../common/problem';
@@ -22,7 +22,7 @@ import {
 } from '../inputs/costs';
 import type { EnsembleInput } from '../inputs/inputFields';
 import { restartUtilization, targetRestartSeconds, targetUtilization } from '../inputs/targets';
-import type { ZooKeeperLoad } from '../load/zooKeeperLoad';
+import { splitLoad, type ZooKeeperLoad } from '../load/zooKeeperLoad';
 import { type Calibration, findRescaledTest, isUnproven } from './calibration';
 
 /**
@@ -59,7 +59,7 @@ export interface EnsembleShape extends OperatingPoint, Calibration {
   readonly available: Resources;
   /** The operating point during a full restart. Equals the normal peak if there is none. */
   readonly burst: OperatingPoint;
-  /** Infinite if the normal peak leaves no room for a restart. */
+  /** The target time, or more if the servers need it. Infinite if the normal peak leaves no room. */
   readonly burstSeconds: number;
   /** The resource that a restart needs for the longest time. */
   readonly burstLimit: Resource;
@@ -69,8 +69,6 @@ export interface EnsembleShape extends OperatingPoint, Calibration {
   readonly needed: Resources;
 }
 
-/** Clients take about this long to start, however fast the servers are. */
-const MIN_RESTART_SECONDS = 60;
 /** The network speeds that can be ordered: 1, 10, 25 and 100 Gbit/s. */
 export const NETWORKS = [125e6, 1250e6, 3125e6, 12_500e6] as const;
 /** An overloaded plan gets the latency at this utilization, so that it can say what it misses. */
@@ -81,6 +79,9 @@ const ENOUGH = 1 + 1e-9;
 
 const usageOf = (amountOf: (resource: Resource) => number): Resources =>
   Object.fromEntries(RESOURCES.map((resource) => [resource, amountOf(resource)])) as Resources;
+
+const totalOf = (amounts: readonly Resources[]): Resources =>
+  usageOf((resource) => sumOf(amounts, (amount) => amount[resource]));
 
 /** Chooses the voters and, unless the plan states it, the network. Never adds observers. */
 export function shapeEnsemble(
@@ -107,10 +108,7 @@ export function shapeEnsemble(
     return room > 0 ? restart[resource] / room : Infinity;
   });
   const burstLimit = RESOURCES.reduce((a, b) => (secondsFor[b] > secondsFor[a] ? b : a));
-  const burstSeconds = Math.max(
-    Math.min(MIN_RESTART_SECONDS, targetRestartSeconds(input)),
-    secondsFor[burstLimit],
-  );
+  const burstSeconds = Math.max(targetRestartSeconds(input), secondsFor[burstLimit]);
   const pings = countPings(load);
   const fsync = resolveFsync(input);
   /** Spreads a restart over `seconds`, on top of the peak. */
@@ -148,30 +146,47 @@ export function shapeEnsemble(
 }
 
 /** An idle client pings after a third of its session timeout. */
-const countPings = ({ sessions, shortestSessionMs }: ZooKeeperLoad): number =>
-  sessions / (shortestSessionMs / 3000);
+const countPings = (load: ZooKeeperLoad): number =>
+  sumOf(
+    splitLoad(load),
+    ({ sessions, shortestSessionMs }) => sessions / (shortestSessionMs / 3000),
+  );
 
 /** Returns the usage per second at the peak, the total for a restart, and the rates they need. */
 function measureWork(input: EnsembleInput, load: ZooKeeperLoad, shape: Topology, costs: Costs) {
-  const workOf = (reads: number, writes: number, replyBytes: number, pings = 0): Resources => {
-    const sentBytes = estimateLeaderEgress(shape, load, { reads, writes, replyBytes });
+  const files = describeFiles(input, load);
+  const workOf = (
+    part: ZooKeeperLoad,
+    reads: number,
+    writes: number,
+    replyBytes: number,
+    pings = 0,
+  ): Resources => {
+    const sentBytes = estimateLeaderEgress(shape, part, { reads, writes, replyBytes });
     return {
       requests:
         (reads + pings) / readThroughput(costs, shape) + writes / writeThroughput(costs, shape),
       cpu: estimateCores({ reads: reads + pings, writes, sentBytes }, shape),
       network: sentBytes,
-      disk: writes * diskBytesPerWrite(describeFiles(input, load)),
+      disk: writes * diskBytesPerWrite(files, part),
     };
   };
   // A notification costs about as much as a read. The watcher then reads the new value, which adds
-  // to the load only if the stated reads are too few to include that.
-  const parts = [
-    workOf(load.reads, load.writes, load.replyBytes, countPings(load)),
-    workOf(load.notifications, 0, 0),
-    workOf(Math.max(0, load.notifications - load.reads), 0, load.dataBytes),
-  ];
-  const peak = usageOf((resource) => sumOf(parts, (part) => part[resource]));
-  const restart = workOf(load.burstReads, load.burstWrites, load.burstReplyBytes);
+  // to the load only if the stated reads are too few or too small to include that.
+  const peakOf = (part: ZooKeeperLoad): Resources[] => {
+    const reads = Math.max(part.reads, part.notifications);
+    const readBytes = Math.max(part.reads * part.replyBytes, part.notifications * part.dataBytes);
+    return [
+      workOf(part, reads, part.writes, readBytes / (reads || 1), countPings(part)),
+      workOf(part, part.notifications, 0, 0),
+    ];
+  };
+  const peak = totalOf(splitLoad(load).flatMap(peakOf));
+  const restart = totalOf(
+    splitLoad(load).map((part) =>
+      workOf(part, part.burstReads, part.burstWrites, part.burstReplyBytes),
+    ),
+  );
   const restartUsage = usageOf((resource) => restart[resource] / targetRestartSeconds(input));
   const needed = usageOf((resource) =>
     Math.max(

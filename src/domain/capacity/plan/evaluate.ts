@@ -155,7 +155,8 @@ function checkGoals(input: PlanInput, workload: Workload, ensemble: LoadedEnsemb
 const DEFAULT_SESSION_MS = 10_000;
 
 /** Fills in the session timeouts and the largest transaction, where no part of the load sets them. */
-function completeLoad({ ensemble }: PlanInput, load: ZooKeeperLoad): ZooKeeperLoad {
+function completeLoad(input: PlanInput, load: ZooKeeperLoad): ZooKeeperLoad {
+  const { ensemble } = input;
   const known = load.longestSessionMs === 0 ? DEFAULT_SESSION_MS : load.shortestSessionMs;
   const shortest = ensemble.sessionTimeoutMs || known;
   return {
@@ -163,6 +164,7 @@ function completeLoad({ ensemble }: PlanInput, load: ZooKeeperLoad): ZooKeeperLo
     largestTransactionBytes: Math.max(load.largestTransactionBytes, load.largestDataBytes),
     shortestSessionMs: shortest,
     longestSessionMs: Math.max(shortest, load.longestSessionMs, ensemble.longestSessionTimeoutMs),
+    ...(load.parts && { parts: load.parts.map((part) => completeLoad(input, part)) }),
   };
 }
 

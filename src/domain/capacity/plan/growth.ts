@@ -91,16 +91,11 @@ export function adoptSizes(
   grown: GrownEnsemble,
 ): EnsembleSizing {
   const { machine, snapCount, timeouts } = grown.sizing;
-  // Never go below today's size. A larger load can need less, because it spreads a restart's work
-  // over more time.
-  const adopt = <T extends Size>(today: T, later: T): T =>
-    later.size < today.size && later.recommended < today.recommended
-      ? today
-      : {
-          ...later,
-          needed: today.needed,
-          reason: later.reason === today.reason ? today.reason : explainAt(grown, later.reason),
-        };
+  const adopt = <T extends Size>(today: T, later: T): T => ({
+    ...later,
+    needed: today.needed,
+    reason: later.reason === today.reason ? today.reason : explainAt(grown, later.reason),
+  });
   const outstandingLimit = Math.max(sizing.outstandingLimit, grown.sizing.outstandingLimit);
   const settings = { ...input, globalOutstandingLimit: outstandingLimit };
   return {

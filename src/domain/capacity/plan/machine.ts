@@ -217,8 +217,7 @@ function sizeCores(
   const forRestart = hasBurst(load) ? burst.usage.cpu / restartUtilization(input) : 0;
   const forJvm = Math.ceil(Math.max(1, heapBytes / HEAP_PER_CORE));
   const busy = forRestart > forPeak ? burst.usage.cpu : usage.cpu;
-  const forRequests = Math.max(forPeak, forRestart, needed.cpu);
-  const recommended = roundUpTo(CORES, forRequests + forJvm);
+  const recommended = roundUpTo(CORES, needed.cpu + forJvm);
   const isRaised = recommended > Math.min(...CORES);
   const explain = (): string => {
     if (!isRaised && input.cores === 0) return l10n.t('One for requests, one for the JVM');

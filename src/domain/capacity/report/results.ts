@@ -136,9 +136,8 @@ export function reportShape(
       label: l10n.t('Pings'),
       model: 'timeouts',
       because: l10n.t(
-        '{0} sessions ping after a third of {1} ms; servers count pings as reads',
+        '{0} sessions ping after a third of their timeout; servers count pings as reads',
         short(load.sessions),
-        short(load.shortestSessionMs),
       ),
     })
     .add('ensemble.capacity', mixedThroughput(costs, shape, readShare), '1/s', {

@@ -64,7 +64,6 @@ export function describeRunsOut({
   );
   const rest = { name: '', label, factor: MAX_HEADROOM, basis: 'estimated' } as const;
   const shown = resources.length - near.length > 1 ? [...near, rest] : resources;
-  // The tiles show a restart at full speed, which would seem to leave less room than these rows do.
   const note = sentences(
     near.some(({ isForRestart }) => isForRestart)
       ? l10n.t(

@@ -60,8 +60,7 @@ export function toZooKeeperLoad(use: UseLoad): ZooKeeperLoad {
     reads: use.readsPerSecond.value,
     writes: use.writesPerSecond.value,
     // These systems' steady writes are locks and queue entries, with at most one watcher each.
-    notifications:
-      use.writesPerSecond.value * Math.min(1, watches.value / Math.max(1, znodes.value)),
+    notifications: use.writesPerSecond.value,
     averageWrites: use.writesPerSecond.value * (use.averageWriteShare ?? AVERAGE_WRITE_SHARE),
     replyBytes: use.replyBytes ?? dataBytes,
     burstReplyBytes: use.burstReplyBytes?.value ?? dataBytes,

@@ -42,7 +42,10 @@ function choose(change: Case) {
     usage: { cpu: given.peakCores },
     burstSeconds: 60,
     burst: { usage: { cpu: given.restartCores, network: 0 } },
-    needed: { cpu: given.neededCores, network: 0 },
+    needed: {
+      cpu: Math.max(given.neededCores, given.peakCores / 0.5, given.restartCores / 0.75),
+      network: 0,
+    },
     available: { network: 125e6 },
   } as EnsembleShape;
   const load = { ...NO_LOAD, sessions: given.sessions, burstReads: given.restartCores > 0 ? 1 : 0 };
