@@ -124,6 +124,46 @@ describe('plans', () => {
     );
   });
 
+  it('fixes what is invisible in a zoo.cfg', async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'zkw-invisible-'));
+    try {
+      const path = join(folder, 'zoo.cfg');
+      await writeFile(
+        path,
+        '\ufeffdataDir=/d\r\nclientPort=2181\u00a0\r\nserver.1=a:2888:3888 \r\n',
+      );
+      const document = await vscode.workspace.openTextDocument(path);
+      await vscode.window.showTextDocument(document);
+      const findings = () => vscode.languages.getDiagnostics(document.uri);
+      for (const [code, title] of Object.entries({
+        trailingWhitespace: 'Remove trailing whitespace',
+        invisibleCharacter: 'Remove invisible characters',
+        byteOrderMark: 'Add an empty line above',
+      })) {
+        const found = () => findings().find((finding) => finding.code === code);
+        await until(code, () => !!found());
+        const actions = await vscode.commands.executeCommand<vscode.CodeAction[]>(
+          'vscode.executeCodeActionProvider',
+          document.uri,
+          found()?.range,
+        );
+        const fix = actions.find((action) => action.title === title);
+        assert.ok(fix?.edit, title);
+        await vscode.workspace.applyEdit(fix.edit);
+        await until(`${code} is fixed`, () => !found());
+      }
+      assert.ok(findings().every(({ severity }) => severity !== vscode.DiagnosticSeverity.Error));
+      await document.save();
+      assert.equal(
+        await readFile(path, 'utf8'),
+        '\ufeff\r\ndataDir=/d\r\nclientPort=2181\r\nserver.1=a:2888:3888\r\n',
+      );
+    } finally {
+      await closeEditors();
+      await rm(folder, { recursive: true });
+    }
+  });
+
   it('checks a zoo.cfg against the plan and offers quick fixes', async () => {
     await writeFile(plan, '{ "version": 2 }');
     await writeFile(config, BROKEN);

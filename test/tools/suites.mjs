@@ -75,7 +75,7 @@ export const UI_FEATURES = [
 /** Integration tests that depend on the server version, and those that are less likely to. */
 const VERSIONED = /\/(aclRaces|engineOps|engineSecurity|ensembleLive|serverCommands)\./;
 const LESS_VERSIONED =
-  /\/(edit(Delete|Move|Restore|Znodes)|engineFaults|heapTerms|kerberos|linkSecurity|liveTree|releasedWatches|savedPlan|zkw(Writes|Znodes))\./;
+  /\/(configSlips|edit(Delete|Move|Restore|Znodes)|engineFaults|heapTerms|kerberos|linkSecurity|liveTree|releasedWatches|savedPlan|zkw(Writes|Znodes))\./;
 /** Except in long runs, the slowest of those run only against the newer version. */
 const NEWER_ONLY = /\/(engineSecurity|ensembleLive|serverCommands)\./;
 

@@ -33,7 +33,7 @@ const ADDRESS = new RegExp(
   String.raw`^${HOST}:${PORT}:${PORT}(?::\s*(participant|observer)\s*)?:*$`,
   'i',
 );
-const CLIENT = new RegExp(`^(?:${HOST}:)?${PORT}$`);
+const CLIENT = new RegExp(`^(?:${HOST}:)?${PORT}:*$`);
 /** The `;`-separated parts: peer addresses, client address and TLS client address. */
 const MAX_PARTS = 3;
 

@@ -50,6 +50,7 @@ export const PROGRAMS = {
       'configEscaping.test: reaches Java',
       'escapedValues.test: java.util',
       'javaValues.test',
+      'configSlips.test',
     ],
   },
   ZooKeeper: {

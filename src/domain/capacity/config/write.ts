@@ -8,7 +8,7 @@ import { listHosts } from '../inputs/hosts';
 import { hasRunningServers } from '../inputs/inputFields';
 import type { PlanFacts } from '../report/plan';
 import { memoryMiB, neededMiB } from './common/facts';
-import type { ConfigTarget, ExistingFiles, TargetOptions } from './common/file';
+import type { ConfigFile, ConfigTarget, ExistingFiles, TargetOptions } from './common/file';
 import { PORT_KEYS } from './common/hostKeys';
 import { readServerList, type ServerList } from './common/serverList';
 import {
@@ -22,9 +22,8 @@ import {
 import { propertyText } from './common/text';
 import { hasTlsKeys, usesTls } from './common/tls';
 import { contradictsPlan, type WriteNote, type WriteResult, written } from './common/writeResult';
-import { parseZooCfg } from './common/zooCfgParse';
 import { limitKeys, maxBufferFlag } from './common/zooKeys';
-import { lintPortConflict } from './lint/server';
+import { lintZooCfg } from './lint/lint';
 import { keptValueNotes } from './merge/keptValues';
 import { merge } from './merge/merge';
 import { compose } from './targets/compose';
@@ -231,7 +230,9 @@ function generateFiles(plan: PlanFacts, options: WriteOptions): Result<Generated
     notes: [
       ...listNotes,
       ...keptNotes,
-      ...portNotes(mergedCfg),
+      ...files
+        .filter(({ path }) => path === 'zoo.cfg' || path === dynamicFile)
+        .flatMap((file) => errorNotes(file, existing)),
       ...done.flatMap(({ notes }) => notes),
       ...securable
         .filter((path) => existing.has(path) && !usesTls(existing.get(path)))
@@ -323,15 +324,24 @@ function loweredBufferNotes(facts: PlanFacts, existing = ''): WriteNote[] {
   return [{ path: 'java.env', text }];
 }
 
-function portNotes(text = ''): WriteNote[] {
-  // The message is computed when it is shown, in the user's language.
-  const find = () => lintPortConflict(parseZooCfg(text)).map(({ message }) => message);
-  return find().map(() => ({
-    kind: 'sizeDiffers',
-    path: 'zoo.cfg',
-    text: (file) => l10n.t('{0}: {1}', file, ...find()),
-  }));
+/** Reports the errors in a `zoo.cfg` or a dynamic config file, once it has the user's own lines. */
+function errorNotes(file: ConfigFile, existing: ExistingFiles): WriteNote[] {
+  const { path } = file;
+  const merged = merge(existing.get(path), file) ?? file.text;
+  const findErrors = () =>
+    lintZooCfg(merged, path !== 'zoo.cfg').filter(({ severity }) => severity === 'error');
+  return findErrors()
+    .slice(0, MAX_ERROR_NOTES)
+    .map(({ range }, index) => ({
+      kind: 'sizeDiffers',
+      path,
+      // The message is computed when it is shown, in the user's language.
+      text: (shown) =>
+        l10n.t('{0}: {1}', `${shown}:${range.line + 1}`, findErrors()[index]?.message ?? ''),
+    }));
 }
+
+const MAX_ERROR_NOTES = 5;
 
 const plaintextNote = (path: string): WriteNote => ({
   path,

@@ -54,6 +54,10 @@ export class ZooCfgLint extends DisposableOwner implements vscode.CodeActionProv
         else if (this.diagnostics.has(document.uri)) this.diagnostics.delete(document.uri);
       }),
     );
+    // Saving with another encoding adds or removes the byte order mark.
+    this.store.add(
+      workspace.onDidSaveTextDocument((document) => isCandidate(document) && later(document)),
+    );
     this.store.add(workspace.onDidCloseTextDocument(({ uri }) => this.diagnostics.delete(uri)));
     const kinds = { providedCodeActionKinds: [vscode.CodeActionKind.QuickFix] };
     const files = [{ pattern: '**/*.cfg' }, { pattern: '**/*.cfg.dynamic*' }, ...CONFIG_LANGUAGES];
@@ -103,8 +107,9 @@ export class ZooCfgLint extends DisposableOwner implements vscode.CodeActionProv
       plan: await this.plans.find(document),
       isOneDevice: findLocalPath(uri) === undefined ? undefined : await isOneDevice(text),
     };
+    const mark = await readByteOrderMark(uri);
     if (document.isClosed || document.version !== version) return;
-    const findings = lintZooCfg(text, isDynamic(uri.path), context);
+    const findings = lintZooCfg(mark + text, isDynamic(uri.path), context);
     this.diagnostics.set(
       uri,
       findings.map((finding) => this.toDiagnostic(finding)),
@@ -119,6 +124,17 @@ export class ZooCfgLint extends DisposableOwner implements vscode.CodeActionProv
     diagnostic.code = finding.code;
     if (finding.fix !== undefined) this.fixes.set(diagnostic, finding.fix);
     return diagnostic;
+  }
+}
+
+/** Returns a local file's UTF-8 byte order mark, which VS Code omits from its text, or `''`. */
+async function readByteOrderMark(uri: vscode.Uri): Promise<string> {
+  if (findLocalPath(uri) === undefined) return '';
+  try {
+    const [first, second, third] = await vscode.workspace.fs.readFile(uri);
+    return first === 0xef && second === 0xbb && third === 0xbf ? '\ufeff' : '';
+  } catch {
+    return ''; // An open file may have been deleted.
   }
 }
 

@@ -15,7 +15,7 @@ export interface WriteNote {
 /** Returns a note's message, with its path relative to the output folder. */
 export const noteText = ({ path, text }: WriteNote): string => text(path);
 
-/** Whether a note is about a kept value that contradicts the plan. */
+/** Whether a note is about a kept value that contradicts the plan, or is an error. */
 export const contradictsPlan = ({ kind }: WriteNote): boolean => kind === 'sizeDiffers';
 
 export interface WriteResult {

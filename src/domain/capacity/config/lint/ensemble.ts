@@ -8,9 +8,11 @@ import {
   serverId,
   type ServerLine,
 } from '../../../common/serverLine';
+import { isListKey } from '../common/serverList';
 import { oneLine } from '../common/text';
 import { type CfgEntry, cfgValue, type ZooCfg } from '../common/zooCfgParse';
 import { addKey, error, type LintFinding, setValue, warning } from './finding';
+import { lintGroups } from './groups';
 
 /** A `server.N` entry. `line` is undefined if ZooKeeper would reject it. */
 interface Member {
@@ -57,6 +59,7 @@ export function lintServers(cfg: ZooCfg): LintFinding[] {
   const canCheckSize = bad.length === 0 && ![...cfg.values.keys()].some(isVoteKey);
   return [
     ...bad,
+    ...lintGroups(cfg),
     ...lintWildcardAddresses(members),
     ...lintDuplicateAddresses(members),
     ...(canCheckSize ? lintVoterCount(members) : []),
@@ -127,7 +130,14 @@ export function lintQuorum(cfg: ZooCfg): LintFinding[] {
   const dynamic = cfg.values.get('dynamicConfigFile');
   const first = members[0]?.entry ?? dynamic;
   if (first === undefined) return lintStandalone(cfg);
-  if (members.length === 1 && dynamic === undefined) return [];
+  const voters = countVoters(cfg) ?? members.length;
+  const fewestVoters = cfgValue(cfg, 'standaloneEnabled')?.toLowerCase() === 'false' ? 1 : 2;
+  if (dynamic === undefined && voters < fewestVoters) {
+    const message = l10n.t(
+      'Observers need two voters, or one with standaloneEnabled=false: the server will not start.',
+    );
+    return members.length > voters ? [error('tooFewVoters', first.keyRange, message)] : [];
+  }
   const missing = (['initLimit', 'syncLimit'] as const)
     .filter((key) => cfgValue(cfg, key) === undefined)
     .map((key) =>
@@ -167,3 +177,15 @@ function lintStandalone({ values }: ZooCfg): LintFinding[] {
   );
   return [error('noServers', entry.valueRange, message, setValue(entry, 'true'))];
 }
+
+/** Flags what a dynamic config file must not contain. */
+export const lintDynamicKeys = ({ values }: ZooCfg): LintFinding[] =>
+  [...values.values()]
+    .filter(({ key }) => !isListKey(key) && key !== 'version')
+    .map(({ key, keyRange }) => {
+      const message = l10n.t(
+        'A dynamic config file can list only servers, groups and weights, not {0}.',
+        key,
+      );
+      return error('notDynamic', keyRange, message);
+    });

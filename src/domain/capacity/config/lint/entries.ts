@@ -1,5 +1,6 @@
 import * as l10n from '../../../../base/l10n';
 import { bytes, GIB } from '../../../common/numbers';
+import { hasMalformedEscape } from '../../../common/properties';
 import { isServerKey } from '../../../common/serverLine';
 import { oneLine } from '../common/text';
 import { type CfgEntry, cfgValue, type ZooCfg } from '../common/zooCfgParse';
@@ -18,6 +19,7 @@ import {
 import {
   BOOLEANS,
   findEffectiveKey,
+  INTEGER_BOUNDS,
   isJavaOnlyKey,
   isKnownKey,
   NUMBERS,
@@ -44,12 +46,7 @@ function lintEntry(entry: CfgEntry, cfg: ZooCfg): LintFinding | undefined {
   // A password may contain anything, and server lines have their own check.
   const beforeComment = /\s#/.test(entry.raw) ? entry.raw.split(/\s#/)[0]?.trim() : undefined;
   if (beforeComment && isKnownKey(key) && !isServerKey(key) && !/password$/i.test(key)) {
-    const message = l10n.t(
-      'A comment must be on its own line. Here the value of {0} becomes “{1}”.',
-      key,
-      value,
-    );
-    return error('commentInText', range, message, setValue(entry, beforeComment));
+    return error('commentInText', range, commentMessage(entry), setValue(entry, beforeComment));
   }
   if (key === 'preAllocSize' && Number(value) * 1024 >= GIB) {
     const message = l10n.t(
@@ -74,6 +71,8 @@ function lintEntry(entry: CfgEntry, cfg: ZooCfg): LintFinding | undefined {
     return warning('allWords', range, message, setValue(entry, String(WHITELIST_KEY.value)));
   }
   if (key === 'dataDir' || key === 'dataLogDir') return lintFolder(entry);
+  // A byte order mark does no harm before a comment or an empty line.
+  if (/^\ufeff(?:[#!]|$)/.test(key)) return undefined;
   return isKnownKey(key) ? undefined : lintUnknownKey(entry, cfg);
 }
 
@@ -126,6 +125,11 @@ function lintUnknownKey(entry: CfgEntry, cfg: ZooCfg): LintFinding {
 
 function lintFolder(entry: CfgEntry): LintFinding | undefined {
   const { key, value, raw, valueRange: range } = entry;
+  // VerifyingFileFactory fails on a relative path of fewer than two characters.
+  if (/^(?:[\w.~]\/*)?$/.test(value)) {
+    const message = l10n.t('{0} needs a full path, or the server will not start.', key);
+    return error('noFolder', range, message);
+  }
   // Java drops single backslashes when it reads the file, so Windows paths need them doubled.
   if (/^[a-z]:\\(?!\\)/i.test(raw)) {
     const message = l10n.t('Java drops single backslashes and reads {0}. Use / instead.', value);
@@ -141,25 +145,40 @@ function lintFolder(entry: CfgEntry): LintFinding | undefined {
   return warning('temporaryFolder', range, message);
 }
 
-/** Checks for a value that keeps the server from starting. */
+function lintNumber(entry: CfgEntry): LintFinding | undefined {
+  const { key, value, valueRange: range } = entry;
+  if (key === 'autopurge.purgeInterval' && INTERVAL.test(value)) return undefined;
+  const bounds = INTEGER_BOUNDS.get(key);
+  if (!/^[+-]?\d+$/.test(value)) {
+    // The other keys are read later, and most of them fall back to their defaults.
+    const report = bounds ? error : warning;
+    const before = /^([+-]?\d{1,15})\s*[#!]/.exec(value)?.[1];
+    return before === undefined
+      ? report('notANumber', range, l10n.t('{0} must be a whole number.', key))
+      : report('commentInValue', range, commentMessage(entry), setValue(entry, before));
+  }
+  const number = Number(value);
+  if (POSITIVE.has(key) && number <= 0) {
+    return error('notPositive', range, l10n.t('{0} must be at least 1.', key));
+  }
+  if (key === 'electionAlg' && number !== 3) {
+    const message = l10n.t('Since ZooKeeper 3.6, electionAlg must be 3.');
+    return error('oldElection', range, message, setValue(entry, '3'));
+  }
+  if (bounds === undefined || (number >= bounds[0] && number <= bounds[1])) return undefined;
+  return error('outOfRange', range, l10n.t('{0} must be between {1} and {2}.', key, ...bounds));
+}
+
+const commentMessage = ({ key, value }: CfgEntry): string =>
+  l10n.t('A comment must be on its own line. Here the value of {0} becomes “{1}”.', key, value);
+
+/** Checks for a value that the server can't read. */
 function lintValue(entry: CfgEntry): LintFinding | undefined {
   const { key, value, valueRange: range } = entry;
-  const isInterval = key === 'autopurge.purgeInterval' && INTERVAL.test(value);
-  if (NUMBERS.has(key) && !isInterval && !/^[+-]?\d{1,15}$/.test(value)) {
-    const before = /^([+-]?\d{1,15})\s*[#!]/.exec(value)?.[1];
-    if (before === undefined) {
-      const message = l10n.t('{0} must be a whole number, or the server will not start.', key);
-      return error('notANumber', range, message);
-    }
-    const message = l10n.t(
-      'A comment must be on its own line. Here it becomes part of the value of {0}, and the server will not start.',
-      key,
-    );
-    return error('commentInValue', range, message, setValue(entry, before));
-  }
-  if (POSITIVE.has(key) && Number(value) <= 0) {
-    const message = l10n.t('{0} must be at least 1, or the server will not start.', key);
-    return error('notPositive', range, message);
+  if (NUMBERS.has(key)) return lintNumber(entry);
+  if (/^(?:client|secureClient)PortAddress$/.test(key) && !ADDRESS.test(value)) {
+    const message = l10n.t('{0} must be only a host name or an IP address.', key);
+    return error('notAnAddress', range, message);
   }
   if (BOOLEANS.has(key) && !/^(true|false)$/i.test(value)) {
     const message = l10n.t('{0} must be true or false, or the server will not start.', key);
@@ -175,6 +194,9 @@ function lintValue(entry: CfgEntry): LintFinding | undefined {
   return undefined;
 }
 
+/** A name, or an IPv6 address, which has at least two colons. Java takes no name for localhost. */
+const ADDRESS = /^(?:[\w.-]*|\[?(?:[\da-f]*:){2}[\w:.%-]*\]?)$/i;
+
 /** A duration with a unit, which ZooKeeper 3.10 accepts (`Time.parseTimeInterval`). */
 const INTERVAL = /^[+-]?\d{1,15}(?:ms|[smhd])$/i;
 
@@ -182,6 +204,17 @@ const BOOLEAN_WORDS: ReadonlyMap<string, string> = new Map([
   ...['yes', 'on', '1'].map((word) => [word, 'true'] as const),
   ...['no', 'off', '0'].map((word) => [word, 'false'] as const),
 ]);
+
+/** Flags the escapes for which Java rejects the whole file, even in an overridden entry. */
+export const lintEscapes = ({ entries }: ZooCfg): LintFinding[] =>
+  entries
+    .filter(({ raw }) => hasMalformedEscape(raw))
+    .map(({ valueRange }) => {
+      const message = l10n.t(
+        'A backslash before “u” starts a Unicode escape, so the server will not start. Double the backslash.',
+      );
+      return error('badEscape', valueRange, message);
+    });
 
 /** Flags every duplicate of a key except the last, which is the one that takes effect. */
 export function lintDuplicates({ entries, values }: ZooCfg): LintFinding[] {

@@ -4,6 +4,9 @@ import type { CfgEntry, CfgRange, ZooCfg } from '../common/zooCfgParse';
 /** Maximum findings per check. A file with more is probably not a ZooKeeper config. */
 export const MAX_FINDINGS = 500;
 
+/** The range of findings about the whole file. */
+export const TOP: CfgRange = { line: 0, column: 0, endLine: 0, endColumn: 0 };
+
 /** A problem in a config file. */
 export interface LintFinding {
   /** The diagnostic's code, by which users can filter the Problems panel. */

@@ -1,19 +1,35 @@
 import { words } from '../common/text';
 
+type Bounds = readonly [min: number, max: number];
+
+const bounded = (bounds: Bounds, keys: string) => words(keys).map((key) => [key, bounds] as const);
+
+/** The integers that `QuorumPeerConfig` parses itself, and the values that it accepts. */
+export const INTEGER_BOUNDS: ReadonlyMap<string, Bounds> = new Map([
+  ...bounded([0, 65_535], 'clientPort secureClientPort'),
+  ...bounded(
+    [-(2 ** 31), 2 ** 31 - 1],
+    `tickTime initLimit syncLimit connectToLearnerMasterLimit minSessionTimeout maxSessionTimeout
+    maxClientCnxns clientPortListenBacklog electionAlg observerMasterPort autopurge.snapRetainCount
+    autopurge.purgeInterval multiAddress.reachabilityCheckTimeoutMs quorum.cnxn.threads.size`,
+  ),
+  ...bounded(
+    [-(2 ** 63), 2 ** 63],
+    'jvm.pause.info-threshold.ms jvm.pause.warn-threshold.ms jvm.pause.sleep.time.ms',
+  ),
+]);
+
 /** Keys in ZooKeeper 3.4 to 3.9 that take an integer. */
-export const NUMBERS: ReadonlySet<string> = new Set(
-  words(`
-  tickTime initLimit syncLimit connectToLearnerMasterLimit minSessionTimeout maxSessionTimeout
-  clientPort secureClientPort maxClientCnxns clientPortListenBacklog electionAlg
-  observerMasterPort autopurge.snapRetainCount autopurge.purgeInterval admin.serverPort
+export const NUMBERS: ReadonlySet<string> = new Set([
+  ...INTEGER_BOUNDS.keys(),
+  ...words(`
   metricsProvider.httpPort maxCnxns globalOutstandingLimit snapCount preAllocSize commitLogCount
   snapSizeLimitInKb flushDelay maxWriteQueuePollTime maxBatchSize request_throttle_max_requests
   request_throttle_stall_time txnLogSizeLimitInKb maxResponseCacheSize maxGetChildrenResponseCacheSize
   largeRequestMaxBytes largeRequestThreshold fsync.warningthresholdms
-  multiAddress.reachabilityCheckTimeoutMs quorum.cnxn.threads.size leader.maxTimeToWaitForEpoch
-  cnxTimeout electionPortBindRetry
+  leader.maxTimeToWaitForEpoch cnxTimeout electionPortBindRetry admin.serverPort
 `),
-);
+]);
 
 /** Keys that keep a server from starting if they are 0 (observed in 3.8). */
 export const POSITIVE: ReadonlySet<string> = new Set(['tickTime', 'initLimit', 'syncLimit']);
@@ -24,7 +40,7 @@ export const BOOLEANS: ReadonlySet<string> = new Set(
   localSessionsEnabled localSessionsUpgradingEnabled syncEnabled quorumListenOnAllIPs sslQuorum
   portUnification sslQuorumReloadCertFiles reconfigEnabled standaloneEnabled
   multiAddress.enabled multiAddress.reachabilityCheckEnabled quorum.auth.enableSasl
-  quorum.auth.serverRequireSasl quorum.auth.learnerRequireSasl
+  quorum.auth.serverRequireSasl quorum.auth.learnerRequireSasl jvm.pause.monitor
 `),
 );
 

@@ -7,9 +7,10 @@ import { oneLine } from '../common/text';
 import { cfgNumber, parseZooCfg, type ZooCfg } from '../common/zooCfgParse';
 import { ensembleKeys, sizingKeys } from '../common/zooKeys';
 import { reconcileKeys } from '../merge/existingSettings';
-import { countVoters, lintQuorum, lintServerLines, lintServers } from './ensemble';
-import { lintDuplicates, lintEntries } from './entries';
+import { countVoters, lintDynamicKeys, lintQuorum, lintServerLines, lintServers } from './ensemble';
+import { lintDuplicates, lintEntries, lintEscapes } from './entries';
 import { type LintFinding, MAX_FINDINGS, setValue, warning } from './finding';
+import { explainInvisible } from './invisible';
 import { lintDevice, lintServer } from './server';
 import { findLiteralEntries, hasPlaceholder } from './template';
 
@@ -28,7 +29,7 @@ export interface LintContext {
 
 /**
  * Lints a `zoo.cfg` or a dynamic config file. The latter is recognized by containing only the server
- * list, or by its name (`isDynamic`).
+ * list, or by its name (`isDynamic`). `text` includes any byte order mark, because Java reads it.
  */
 export function lintZooCfg(
   text: string,
@@ -37,26 +38,26 @@ export function lintZooCfg(
 ): LintFinding[] {
   const cfg = parseZooCfg(text);
   const hasSettings = !isDynamic && !isServerList(cfg);
-  const parts = cfg.entries.some(hasPlaceholder)
-    ? lintTemplate(text, hasSettings)
+  const isTemplate = cfg.entries.some(hasPlaceholder);
+  // Rendering can add or drop any line, so each literal line is checked only on its own.
+  const entries = isTemplate ? findLiteralEntries(text) : [...cfg.values.values()];
+  const effective = { entries, values: new Map(entries.map((entry) => [entry.key, entry])) };
+  const parts = isTemplate
+    ? [hasSettings ? lintEntries(effective) : [], lintServerLines(effective)]
     : [
+        lintEscapes(cfg),
         ...(hasSettings
-          ? [lintEntries(cfg), lintDuplicates(cfg), lintServer(cfg), lintQuorum(cfg)]
-          : []),
+          ? [lintEntries(effective), lintDuplicates(cfg), lintServer(cfg), lintQuorum(cfg)]
+          : [lintDynamicKeys(cfg)]),
         lintServers(cfg),
         isOneDevice ? lintDevice(cfg) : [],
         plan === undefined ? [] : lintAgainstPlan(cfg, plan.facts, plan.file),
       ];
-  return parts
-    .flatMap((part) => part.slice(0, MAX_FINDINGS))
-    .map((finding) => ({ ...finding, message: oneLine(finding.message) }));
-}
-
-/** Rendering can add or drop any line, so each literal line is checked only on its own. */
-function lintTemplate(text: string, hasSettings: boolean): LintFinding[][] {
-  const entries = findLiteralEntries(text);
-  const cfg = { entries, values: new Map(entries.map((entry) => [entry.key, entry])) };
-  return [hasSettings ? lintEntries(cfg) : [], lintServerLines(cfg)];
+  const findings = parts.flatMap((part) => part.slice(0, MAX_FINDINGS));
+  return explainInvisible(text, effective, findings).map((finding) => ({
+    ...finding,
+    message: oneLine(finding.message),
+  }));
 }
 
 /** Whether all keys are ones that a dynamic config file may have, and one of them is a server. */

@@ -1,10 +1,9 @@
 import * as l10n from '../../../../base/l10n';
 import { isWildcardAddress, readServerEntry } from '../../../common/serverLine';
 import { isSameFolder } from '../common/hostKeys';
-import { cfgNumber, type CfgRange, cfgValue, type ZooCfg } from '../common/zooCfgParse';
-import { addKey, error, information, type LintFinding, setValue, warning } from './finding';
+import { cfgNumber, cfgValue, type ZooCfg } from '../common/zooCfgParse';
+import { addKey, error, information, type LintFinding, setValue, TOP, warning } from './finding';
 
-const TOP: CfgRange = { line: 0, column: 0, endLine: 0, endColumn: 0 };
 const MIN_SNAPSHOTS = 3;
 const DEFAULT_TICK = 3000;
 const NETTY = 'org.apache.zookeeper.server.NettyServerCnxnFactory';
@@ -27,6 +26,7 @@ export function lintServer(cfg: ZooCfg): LintFinding[] {
     ...lintFolders(cfg),
     ...missingPort,
     ...lintPortConflict(cfg),
+    ...lintPrerequisites(cfg),
     ...lintTls(cfg),
     ...lintAdminServer(cfg),
     ...lintPurge(cfg),
@@ -102,7 +102,7 @@ function lintClientPort({ values }: ZooCfg): LintFinding[] {
 }
 
 /** `QuorumPeerConfig.setupClientPort` rejects a `clientPort` that the server's own line contradicts. */
-export function lintPortConflict({ values }: ZooCfg): LintFinding[] {
+function lintPortConflict({ values }: ZooCfg): LintFinding[] {
   const entry = values.get('clientPort');
   const ports = [...values.values()].flatMap(({ key, value }) => {
     const read = readServerEntry(key, value);
@@ -116,6 +116,24 @@ export function lintPortConflict({ values }: ZooCfg): LintFinding[] {
     'clientPort differs from the port at the end of the server lines, so the server won’t start. Make them equal.',
   );
   return [error('clientPortConflict', entry.valueRange, message)];
+}
+
+/** The settings that `QuorumPeerConfig` accepts only together with another one. */
+const PREREQUISITES = {
+  clientPortAddress: 'clientPort',
+  secureClientPortAddress: 'secureClientPort',
+  'quorum.auth.learnerRequireSasl': 'quorum.auth.enableSasl',
+  'quorum.auth.serverRequireSasl': 'quorum.auth.learnerRequireSasl',
+};
+
+function lintPrerequisites(cfg: ZooCfg): LintFinding[] {
+  const isOn = (key: string): boolean => !/^(?:false|0)$/i.test(cfgValue(cfg, key) ?? 'false');
+  return Object.entries(PREREQUISITES).flatMap(([key, needed]) => {
+    const entry = cfg.values.get(key);
+    if (entry === undefined || !isOn(key) || isOn(needed)) return [];
+    const message = l10n.t('{0} requires {1}, or the server will not start.', key, needed);
+    return [error('missingPrerequisite', entry.keyRange, message)];
+  });
 }
 
 /** Only Netty supports TLS. This is a warning, because the factory may be set as a Java option. */

@@ -2,13 +2,13 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { array, assert, constantFrom, property, string } from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { LintFinding } from '../../../../../../src/domain/capacity/config/lint/finding';
 import {
   lintZooCfg,
   looksLikeZooCfg,
 } from '../../../../../../src/domain/capacity/config/lint/lint';
 import { isOneDevice } from '../../../../../../src/ui/capacity/config/devices';
 import { findFile, generateFiles, sampleFacts } from '../configSupport';
+import { applyQuickFix } from './applyFix';
 
 const LIST = `\
 server.1=a:2888:3888;2181
@@ -28,22 +28,6 @@ ${LIST}`;
 const codes = (text: string, isDynamic = false): string[] =>
   lintZooCfg(text, isDynamic).map(({ code }) => code);
 
-/** Applies a finding's quick fix to the text, as an editor would. */
-function fixed(text: string, { fix }: LintFinding): string {
-  const starts = [0];
-  for (const { index } of text.matchAll(/\n/g)) starts.push(index + 1);
-  const offset = (line: number, column: number): number =>
-    Math.min(text.length, (starts[line] ?? text.length) + column);
-  const [edit] = fix?.edits ?? [];
-  if (edit === undefined) throw new Error('no fix');
-  const { range } = edit;
-  return (
-    text.slice(0, offset(range.line, range.column)) +
-    edit.text +
-    text.slice(offset(range.endLine, range.endColumn))
-  );
-}
-
 describe('lintZooCfg', () => {
   it('reports nothing for a valid file or for generated files', () => {
     expect(codes(GOOD)).toEqual([]);
@@ -62,6 +46,11 @@ describe('lintZooCfg', () => {
     ['syncLimit=5', 'syncLimit=5 # ticks', 'commentInValue', 'syncLimit=5\n'],
     ['initLimit=10', 'initLimit=30000', 'ticksAsMilliseconds', 'initLimit=15\n'],
     ['syncLimit=5', 'syncLimit=2000', 'ticksAsMilliseconds', 'syncLimit=5\n'],
+    ['c:2888:3888;2181', 'c:2888:3888;2181 ', 'trailingWhitespace', LIST],
+    ['syncLimit=5', 'syncLimit=5\u00a0', 'invisibleCharacter', 'syncLimit=5\n'],
+    ['tickTime', '\u200btickTime', 'invisibleCharacter', GOOD],
+    ['tickTime', '\ufefftickTime', 'byteOrderMark', undefined],
+    ['tickTime', 'electionAlg=0\ntickTime', 'oldElection', 'electionAlg=3'],
     ['syncLimit=5', 'syncLimit=0', 'notPositive', undefined],
     ['tickTime=2000', 'tickTime=0', 'notPositive', undefined],
     ['syncLimit=5', 'syncLimit=5\nsslQuorum=ja', 'notABoolean', undefined],
@@ -124,7 +113,7 @@ describe('lintZooCfg', () => {
     expect([...new Set(findings.map((finding) => finding.code))]).toEqual([code]);
     const [finding] = findings;
     if (after === undefined || finding === undefined) return;
-    const again = fixed(text, finding);
+    const again = applyQuickFix(text, finding);
     expect(again).toContain(after);
     expect(codes(again)).toEqual([]);
   });
@@ -181,7 +170,7 @@ describe('lintZooCfg', () => {
       '2 voters are listed here, but 3 in queue.zkplan.json.',
     ]);
     const [first] = findings;
-    expect(first && fixed(text, first)).toBe(text.replace('initLimit=3', 'initLimit=10'));
+    expect(first && applyQuickFix(text, first)).toBe(text.replace('initLimit=3', 'initLimit=10'));
   });
 
   it('checks only the server list in a dynamic config file', () => {
