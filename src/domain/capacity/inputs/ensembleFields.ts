@@ -111,16 +111,19 @@ const KEPT_VALUE = /^[^\\\p{Cc}\u2028\u2029]+$/u;
 export const isKeptSetting = (key: string, value: unknown): boolean =>
   KEPT_KEY.test(key) && typeof value === 'string' && KEPT_VALUE.test(value);
 
+const HORIZON_YEARS = 3;
+
 const load = underHeading(l10n.t('Load'), {
   growthPerYear: labeled.real(
     l10n.t('Growth per year'),
     l10n.t('Yearly growth of load and data. The machines are sized for it.'),
     { unit: SHARE, max: 100, default: 0, typical: [0.1, 1] },
+    l10n.t('How much will load and data grow per year? The plan covers {0} years.', HORIZON_YEARS),
   ),
   horizonYears: labeled.whole(
     l10n.t('Years to plan for'),
     l10n.t('Years of growth that the machines and config files must last.'),
-    { max: 10, default: 3, typical: [1, 5] },
+    { max: 10, default: HORIZON_YEARS, typical: [1, 5] },
   ),
 });
 

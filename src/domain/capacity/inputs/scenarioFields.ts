@@ -252,10 +252,10 @@ const queue = {
     l10n.t('How many messages per second, on average?'),
   ),
   messageBytes: labeled.real(
-    l10n.t('Mean message size'),
-    l10n.t('Mean message size. Determines disk and network usage.'),
+    l10n.t('Mean message size after compression'),
+    l10n.t('Mean message size after compression. Determines disk and network usage.'),
     { unit: BYTES, min: 1, max: MAX_ITEM, typical: [100, 100_000], example: 1000 },
-    l10n.t('What is the average message size?'),
+    l10n.t('What is the average message size after compression?'),
   ),
   peakFactor: labeled.real(
     l10n.t('Peak-to-average load ratio'),

@@ -60,5 +60,7 @@ export function readPlan(value: unknown): Result<PlanDocument> {
   const input = readField(PLAN_FIELD, inputs);
   if (isProblems(input)) return input;
   const measured = readField(MEASURED_FIELD, from, { where: 'measured' });
-  return isProblems(measured) ? measured : { input, measured };
+  if (isProblems(measured)) return measured;
+  const pool = { ...input.pool, zones: input.pool.zones || input.ensemble.zones || 1 };
+  return { input: { ...input, pool }, measured };
 }

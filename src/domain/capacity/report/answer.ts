@@ -8,6 +8,7 @@ import { describeLargeWrites } from '../plan/cautions';
 import { NETWORKS, VOTERS_TO_SURVIVE } from '../plan/ensembleShape';
 import { countWatchersPerWrite, type Evaluation } from '../plan/evaluate';
 import { describeCores, labelEnsemble, labelPool } from '../plan/labels';
+import { listProfileAssumptions } from './defaults';
 import type { PlanFacts } from './plan';
 import { listPoolAssumptions } from './poolAssumptions';
 import { summarizePool } from './poolChoice';
@@ -151,6 +152,7 @@ export function listAssumptions({ input, computed }: PlanFacts): string[] {
   ].filter((part): part is string => Boolean(part));
   return [
     ...ofPool.map((text) => labelPool(computed, text)),
+    ...listProfileAssumptions(input),
     ...ofEnsemble.map((text) => labelEnsemble(computed, text)),
   ];
 }

@@ -2,10 +2,8 @@
 
 import * as l10n from '../../../base/l10n';
 import { sentences } from '../../common/joinText';
-import { inCurrentLanguage } from '../../common/language';
 import { formatBandwidth, short } from '../../common/numbers';
 import { type PlanInput, poolUse } from '../inputs/inputFields';
-import { fieldAt, parseFieldPath, valueAt } from '../plan/paths';
 import { assumeRate, type PoolOrder } from '../plan/poolOrder';
 import {
   DATABASE_READ_COST,
@@ -14,7 +12,7 @@ import {
   QUEUE_BYTES_PER_CORE,
 } from '../pool/serverSizes';
 import { formatStorage } from '../workloads/demand';
-import { formatInput } from './inputs/inputText';
+import { describeDefaults } from './defaults';
 import { ownServerPath } from './poolChoice';
 
 const OF_WORKLOAD = {
@@ -60,19 +58,10 @@ export function listPoolAssumptions(input: PlanInput, order: PoolOrder): string[
     chosen === own
       ? [...OF_SERVER, demand.storage.field].map((name) => ownServerPath(order, name))
       : [];
-  const listDefaults = (paths: readonly string[]) =>
-    paths.map(parseFieldPath).flatMap((path) => {
-      const field = fieldAt(path);
-      const value = valueAt(input, path);
-      if (!field || !('default' in field) || field.default !== value) return [];
-      const label = inCurrentLanguage(field.label ?? '');
-      const shown = inCurrentLanguage(formatInput(path, field, value));
-      return l10n.t('{0}.', l10n.t('{0}: {1}', label, shown));
-    });
   return [
-    listDefaults(ofLoad),
-    listDefaults(ofGoals),
-    [...listConstants(input, order), ...listDefaults(ofServer)],
+    describeDefaults(input, ofLoad),
+    describeDefaults(input, ofGoals),
+    [...listConstants(input, order), ...describeDefaults(input, ofServer)],
   ]
     .filter((texts) => texts.length > 0)
     .map((texts) => sentences(...texts));

@@ -54,7 +54,7 @@ export const clickhouse = profile({
       { max: 1e6, default: 10_000 },
     ),
     deduplicationSeconds: labeled.whole(
-      l10n.t('Deduplication window'),
+      l10n.t('Deduplication time'),
       l10n.t(
         'replicated_deduplication_window_seconds: an hour since 25.10, previously a week (604,800).',
       ),

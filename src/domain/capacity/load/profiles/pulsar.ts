@@ -49,10 +49,12 @@ export const pulsar = profile({
       { unit: PER_SECOND, max: 1e9, example: 10_000 },
       l10n.t('How many messages per second, on average?'),
     ),
-    namespaces: labeled.count(l10n.t('Namespaces'), l10n.t('Namespaces that the topics span.'), {
-      max: 1e6,
-      default: 1,
-    }),
+    namespaces: labeled.count(
+      l10n.t('Namespaces'),
+      l10n.t('Namespaces that the topics span.'),
+      { max: 1e6, default: 1, example: 1 },
+      l10n.t('How many namespaces are the topics spread across?'),
+    ),
     ledgersKept: labeled.count(
       l10n.t('Ledgers kept per topic'),
       l10n.t('Ledgers that a topic keeps. Longer retention means more.'),

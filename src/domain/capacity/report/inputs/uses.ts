@@ -28,8 +28,11 @@ export function getPromptedInputs(use: UseName): Leaf[] {
     : prompted;
 }
 
-/** The zone count input, which every new plan prompts for. */
-export const ZONES: Leaf = { path: parseFieldPath('ensemble.zones'), field: ensemble.fields.zones };
+/** The ensemble's numbers that every new plan prompts for. They may be left unknown. */
+export const PROMPTED_ENSEMBLE_INPUTS = (['zones', 'growthPerYear'] as const).map((name): Leaf => ({
+  path: ['ensemble', name],
+  field: ensemble.fields[name],
+}));
 
 /** Returns the heading that a system is listed under. */
 export function groupOfUse(use: UseName): string {

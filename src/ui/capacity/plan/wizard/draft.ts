@@ -14,9 +14,9 @@ import {
 } from '../../../../domain/capacity/plan/paths';
 import {
   getPromptedInputs,
+  PROMPTED_ENSEMBLE_INPUTS,
   titleOf,
   type UseName,
-  ZONES,
 } from '../../../../domain/capacity/report/inputs/uses';
 import type { Field } from '../../../../domain/common/fields/fields';
 import { readField } from '../../../../domain/common/fields/readField';
@@ -77,9 +77,7 @@ const DEFAULT_PRESET = 'twemproxy-ketama';
 
 function exampleOf({ path, field }: Leaf): unknown {
   if (path.at(-1) === 'preset') return DEFAULT_PRESET;
-  return field.kind === 'number' && (field.isOpen || 'example' in field)
-    ? field.example
-    : currentValue({}, path, field);
+  return field.kind === 'number' ? field.example : currentValue({}, path, field);
 }
 
 const ensembleLeaf = (name: 'runsOn' | 'survives', question: string): Leaf => ({
@@ -95,7 +93,7 @@ export const askedLeaves = ({ uses }: PlanWizard): Leaf[] => [
   ...uses.flatMap(getPromptedInputs),
   RUNS_ON_INPUT,
   SURVIVES_INPUT,
-  ZONES,
+  ...PROMPTED_ENSEMBLE_INPUTS,
 ];
 
 /** Returns the entered value of an input, or its default. */

@@ -172,6 +172,20 @@ describe.each(SAMPLES)('the order for a %s', (use) => {
 });
 
 describe('a queue', () => {
+  it("spans the ensemble's zones, unless it has its own", () => {
+    const countIn = (ensemble: object, pool = {}) =>
+      count({
+        uses: { queue: QUEUE },
+        ensemble,
+        pool: { cores: 16, survivesZoneLoss: true, ...pool },
+      });
+    // Five servers must remain.
+    expect(countIn({ zones: 3 })).toBe(8);
+    expect(countIn({ zones: 3 }, { zones: 2 })).toBe(10);
+    // Zones that are only assumed can't show that a pool survives the loss of one.
+    expect(countIn({})).toBe(Infinity);
+  });
+
   it('is sized by bytes, and shows the same choice in its text and in PLAN.md', () => {
     const facts = factsOf(inputOf({ uses: { queue: QUEUE } }));
     for (const text of [formatPlan('', facts), findFile(generateFiles(facts), 'PLAN.md').text]) {

@@ -5,7 +5,7 @@ import { getInitialValue } from '../../../../../src/domain/capacity/report/input
 import {
   getPromptedInputs,
   USE_NAMES,
-  ZONES,
+  PROMPTED_ENSEMBLE_INPUTS,
 } from '../../../../../src/domain/capacity/report/inputs/uses';
 import { formatPlan } from '../../../../../src/domain/capacity/report/planText';
 import { buildReport } from '../../../../../src/domain/capacity/report/report';
@@ -349,7 +349,7 @@ describe('the answer of a plan', () => {
   });
 
   it('lists the assumptions until they are measured', () => {
-    expect(report(SOLR).assumptions).toHaveLength(5);
+    expect(report(SOLR).assumptions).toHaveLength(6);
     expect(
       report({
         ...WRITES,
@@ -383,6 +383,6 @@ describe('the answer of a plan', () => {
 });
 
 it('has a complete question for each step of the wizard', () => {
-  const leaves = [...USE_NAMES.flatMap(getPromptedInputs), ZONES];
+  const leaves = [...USE_NAMES.flatMap(getPromptedInputs), ...PROMPTED_ENSEMBLE_INPUTS];
   expect(leaves.filter(({ field }) => !field.question?.includes('?'))).toEqual([]);
 });

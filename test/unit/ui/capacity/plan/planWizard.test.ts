@@ -74,7 +74,7 @@ describe('the plan wizard', () => {
       answers: [{ pick: 'Create the plan and its config files…' }],
     });
     expect(first).toMatchObject({ document: { ensemble }, result: { wantsFiles: true } });
-    expect(first.result.text).not.toContain('zones');
+    expect(first.result.text).not.toMatch(/zones|growth/);
     const second = await runPlan({ use: 'kafka', memory, answers: [CREATE] });
     expect(second).toMatchObject({ document: { ensemble }, result: { wantsFiles: false } });
   });
@@ -153,6 +153,27 @@ describe('the plan wizard', () => {
     });
   });
 
+  it('orders for the growth that is entered in its row', async () => {
+    const orderAfter = async (...answers: Answer[]) => {
+      const { user } = await runPlan({ use: 'queue', answers: [...answers, CREATE] });
+      return user.offered.at(-1)?.find(({ label }) => label === 'Server size')?.description;
+    };
+    const rate = 'uses.queue.messagesPerSecond';
+    expect(await orderAfter(...set(rate, '50k/s'), ...set('ensemble.growthPerYear', '100%'))).toBe(
+      await orderAfter(...set(rate, '400k/s')),
+    );
+  });
+
+  it("asks for Pulsar's namespaces, which decide whether its topics can be listed", async () => {
+    const answers = [
+      ...set('uses.pulsar.topics', '12000'),
+      ...set('uses.pulsar.namespaces', '100'),
+      CREATE,
+    ];
+    const { user } = await runPlan({ use: 'pulsar', answers });
+    expect(user.offered.slice(-2).map(([first]) => first?.icon)).toEqual(['warning', 'new-file']);
+  });
+
   it('supports several workloads on one ensemble', async () => {
     const answers: Answer[] = [
       { pick: 'Add another workload…' },
@@ -199,7 +220,7 @@ describe('the plan wizard', () => {
     expect(shown.join('\n')).toMatch(
       /› Average gets: \d+k\/s\n.*› Average sets: 2k\/s\n.*\n.*› Mean item size: 1 kB/,
     );
-    expect(shown).toHaveLength(14);
+    expect(shown).toHaveLength(15);
     expect(document).toMatchObject({ uses: { cache: { getsPerSecond: 30_000 } } });
   });
 
