@@ -91,11 +91,16 @@ export function adoptSizes(
   grown: GrownEnsemble,
 ): EnsembleSizing {
   const { machine, snapCount, timeouts } = grown.sizing;
-  const adopt = <T extends Size>(today: T, later: T): T => ({
-    ...later,
-    needed: today.needed,
-    reason: later.reason === today.reason ? today.reason : explainAt(grown, later.reason),
-  });
+  // Never go below today's size. On a full network, a larger load restarts more slowly, so fewer of
+  // its writes wait in the heap.
+  const adopt = <T extends Size>(today: T, later: T): T =>
+    later.size < today.size && later.recommended < today.recommended
+      ? today
+      : {
+          ...later,
+          needed: today.needed,
+          reason: later.reason === today.reason ? today.reason : explainAt(grown, later.reason),
+        };
   const outstandingLimit = Math.max(sizing.outstandingLimit, grown.sizing.outstandingLimit);
   const settings = { ...input, globalOutstandingLimit: outstandingLimit };
   return {
