@@ -110,9 +110,11 @@ describe('zkw plan --write', () => {
       /^changed\tzoo\.cfg\n- maxClientCnxns=60\n\+ maxClientCnxns=625\n\+ snapCount=50000\nchanged\tkub/,
     );
     expect(await readFile(join(folder, 'zoo.cfg'), 'utf8')).toContain('\nmaxClientCnxns=60\n');
+    expect((await zkw(['plan', other, '--write', join(root, 'raised')])).code).toBe(0);
+    await writeFile(other, JSON.stringify({ ...text, ensemble: { ...ensemble, openFiles: 50 } }));
     const missed = await zkw(['plan', other, '--write', join(root, 'missed')]);
     expect([missed.code, missed.stdout]).toEqual([1, expect.stringContaining('new\tzoo.cfg')]);
-    expect(missed.stderr).toMatch(/from one address: 500; the limit is 60\./);
+    expect(missed.stderr).toMatch(/Open files: [\d,]+; the limit is 50\./);
     await writeFile(other, JSON.stringify({ ...text, ensemble: { ...text.ensemble, cores: 8 } }));
     expect((await zkw(['plan', other, ...check])).stdout).toMatch(/\tPLAN\.md\n- .*\n\+ .*8 cores/);
     const missing = await write('checked', '--check', '--write=compose');

@@ -2,7 +2,7 @@ import * as l10n from '../../../base/l10n';
 import { checkGoal, type Goal } from '../goal';
 import type { EnsembleInput } from '../inputs/inputFields';
 import type { ZooKeeperLoad } from '../load/zooKeeperLoad';
-import { SERVER_LIMITS } from './limitTable';
+import { SERVER_LIMITS, withHeadroom } from './limitTable';
 import type { ServerLoad } from './serverLoad';
 
 /** Reply overhead in bytes: xid 4, zxid 8, error code 4. */
@@ -46,13 +46,28 @@ const outstandingOn = ({ rate, response }: ServerLoad): number => Math.ceil(2 * 
 export const chooseOutstandingLimit = (server: ServerLoad, voters: number): number =>
   1000 * Math.max(1, Math.ceil(outstandingForAll(outstandingOn(server), voters) / 1000));
 
+/** Returns the `maxClientCnxns` of a plan's files: its own, unless that would lock its clients out. */
+export function chooseConnectionLimit({
+  maxClientCnxns,
+  clientsPerAddress,
+}: EnsembleInput): number {
+  const isEnough = maxClientCnxns === 0 || clientsPerAddress <= maxClientCnxns;
+  return isEnough ? maxClientCnxns : withHeadroom(clientsPerAddress);
+}
+
+/** Checks the busiest address against a `maxClientCnxns`, where 0 means no limit. */
+export const checkConnectionLimit = (clientsPerAddress: number, maxClientCnxns: number): Goal =>
+  checkGoal('limit.connectionsPerAddress', clientsPerAddress, '1', {
+    label: l10n.t('Connections from one address'),
+    limit: maxClientCnxns || Infinity,
+    input: 'ensemble.maxClientCnxns',
+    advice: SERVER_LIMITS.connectionsPerAddress.remedy(clientsPerAddress),
+  });
+
 /** Files that a server holds open besides its connections. */
 const OTHER_FILES = 100;
 
-/**
- * Checks a plan against each ZooKeeper limit that it could hit, with advice for each. A
- * `maxClientCnxns` of 0 means no limit.
- */
+/** Checks a plan against each ZooKeeper limit that it could hit, with advice for each. */
 export function checkPlanLimits(
   input: EnsembleInput,
   load: ZooKeeperLoad,
@@ -87,12 +102,7 @@ export function checkPlanLimits(
         'Create fewer ephemeral znodes per session. If closing one session exceeds jute.maxbuffer, no server can restart (ZOOKEEPER-4306).',
       ),
     }),
-    checkGoal('limit.connectionsPerAddress', clientsPerAddress, '1', {
-      label: l10n.t('Connections from one address'),
-      limit: input.maxClientCnxns || Infinity,
-      input: 'ensemble.maxClientCnxns',
-      advice: SERVER_LIMITS.connectionsPerAddress.remedy(clientsPerAddress),
-    }),
+    checkConnectionLimit(clientsPerAddress, chooseConnectionLimit(input)),
     checkGoal('limit.openFiles', files, '1', {
       label: l10n.t('Open files'),
       limit: input.openFiles,

@@ -155,7 +155,7 @@ export function checkPoolGoals(input: PlanInput, pool: PoolChoice): Goal[] {
         label: l10n.t('Servers known by address'),
         input: 'pool.serverAddresses',
         limit: primaries,
-        advice: l10n.t('Add {0} servers to the list.', Math.max(0, primaries - known)),
+        advice: l10n.t('List at least {0} addresses.', primaries),
       }),
     );
   }

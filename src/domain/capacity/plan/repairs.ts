@@ -1,5 +1,4 @@
 import { GIB, MIB } from '../../common/numbers';
-import { withHeadroom } from '../ensemble/limitTable';
 import { DISKS } from '../inputs/costs';
 import type { PlanInput } from '../inputs/inputFields';
 import { NETWORKS, VOTERS_TO_SURVIVE } from './ensembleShape';
@@ -53,7 +52,6 @@ export function listCandidates({ ensemble, pool, uses }: PlanInput) {
     'ensemble.diskBytesPerSecond': roundNumbers(ensemble.diskBytesPerSecond || Infinity, 5e9),
     'ensemble.snapCount': counts(ensemble.snapCount || Infinity, 1e8),
     'ensemble.maxBufferBytes': above(ensemble.maxBufferBytes, BUFFER_SIZES),
-    'ensemble.maxClientCnxns': [Math.min(1e7, withHeadroom(ensemble.clientsPerAddress))],
     'ensemble.openFiles': counts(ensemble.openFiles, 1e9),
     'ensemble.globalOutstandingLimit': counts(ensemble.globalOutstandingLimit || Infinity, 1e6),
     'pool.zones': [2],
@@ -111,7 +109,6 @@ export const REPAIRS: readonly Repair[] = [
     ['ensemble.restartGoalSeconds'],
   ),
   repair('goal:ensemble.writeLatency', ['ensemble.logDevice'], ['ensemble.writeGoalMs']),
-  repair('goal:limit.connectionsPerAddress', ['ensemble.maxClientCnxns']),
   repair('goal:limit.openFiles', ['ensemble.openFiles']),
   repair('goal:limit.outstanding', ['ensemble.globalOutstandingLimit']),
   repair('goal:ensemble.heap', ['ensemble.heapBytes', 'ensemble.memoryBytes']),

@@ -3,6 +3,7 @@
 import { MIB } from '../../common/numbers';
 import { containerMemory } from '../ensemble/allocatable';
 import { memoryFor } from '../ensemble/heap';
+import { chooseConnectionLimit } from '../ensemble/limitChecks';
 import { goalUsage } from '../goal';
 import type { EnsembleInput } from '../inputs/inputFields';
 import { describeResources, type LoadedEnsemble } from './ensembleGoals';
@@ -19,6 +20,7 @@ export function measureSettings(input: EnsembleInput, planned: Evaluation, grown
   const hasFollowers = shape.shape.voters + shape.shape.observers > 1;
   const limit = (name: keyof EnsembleInput): number =>
     Math.max(...sizing.limits.filter((goal) => goal.input === `ensemble.${name}`).map(goalUsage));
+  const busiest = sizing.limits.find(({ name }) => name === 'limit.connectionsPerAddress');
   const processOf = ({ load: { sessions }, sizing: { heap } }: LoadedEnsemble): number =>
     memoryFor(machine.heap.size, { ...heap, sessions, tls: input.tls }) / MIB;
   const container =
@@ -35,7 +37,7 @@ export function measureSettings(input: EnsembleInput, planned: Evaluation, grown
       (shape.usage.disk + shape.restartUsage.disk) / describeResources(input, grown).disk.capacity,
     ),
     globalOutstandingLimit: limit('globalOutstandingLimit'),
-    maxClientCnxns: limit('maxClientCnxns'),
+    maxClientCnxns: (busiest?.value ?? 0) / (chooseConnectionLimit(input) || Infinity),
     'jute.maxbuffer': limit('maxBufferBytes'),
     openFiles: limit('openFiles'),
   };

@@ -10,7 +10,9 @@ import { formatStorage, storagePerServer } from '../workloads/demand';
 import { chooseOwnServer, ownServerPath } from './poolChoice';
 import type { ReportTile } from './types';
 
-function explainCount(pool: PoolChoice): string {
+const STORAGE_NEEDS = ['disk', 'memory'];
+
+function explainCount(pool: PoolChoice, isOwn: boolean): string {
   const { servers, spares, name } = pool.size.binding;
   const { groupSize = 1 } = pool.load;
   const cause = servers > 1 ? name : l10n.t('the load');
@@ -19,7 +21,10 @@ function explainCount(pool: PoolChoice): string {
       ? l10n.t('{0} for {1}, and {2} spare', servers, cause, spares)
       : l10n.t('{0} for {1}', servers, cause);
   // Memory, disks and copies get no spare, so they may need the servers that are spare for requests.
-  const most = pool.size.needs.reduce((a, b) => (b.servers > a.servers ? b : a));
+  // An ordinary size's storage was cut to fit the count, so it can't explain the count.
+  const most = pool.size.needs
+    .filter(({ id }) => isOwn || !STORAGE_NEEDS.includes(id))
+    .reduce((a, b) => (b.servers > a.servers ? b : a));
   const count =
     most.servers > servers
       ? l10n.t('{0}, but {1} are needed for {2}', planned, most.servers, most.name)
@@ -81,8 +86,8 @@ export function describePoolTiles(plan: PlanInput, order: PoolOrder): ReportTile
   // An ordinary size ties its disk to its cores, which cold data leaves idle.
   const lacksDisk = !isOwn && binding.id === 'disk' && servers > SMALL_POOL;
   const count = lacksDisk
-    ? l10n.t('{0}; for fewer, enter a larger disk', explainCount(chosen))
-    : explainCount(chosen);
+    ? l10n.t('{0}; for fewer, enter a larger disk', explainCount(chosen, isOwn))
+    : explainCount(chosen, isOwn);
   return [
     {
       id: 'poolServers',
@@ -101,7 +106,7 @@ export function describePoolTiles(plan: PlanInput, order: PoolOrder): ReportTile
       reason: storage.followsKeys
         ? l10n.t('The fullest server holds {0}; {1} is usable', held, percent(storage.share))
         : l10n.t('The average server holds {0}; {1} is usable', held, percent(storage.share)),
-      ...describe(storage.field, ['disk', 'memory']),
+      ...describe(storage.field, STORAGE_NEEDS),
     },
     {
       id: 'poolThroughput',

@@ -3,8 +3,7 @@ import { bytes, ms, short } from '../../../common/numbers';
 import { DEFAULT_MAX_BUFFER } from '../../../znodes/maxBuffer';
 import { DEFAULT_SNAP_COUNT } from '../../ensemble/disk';
 import { COMMIT_LOG_COUNT } from '../../ensemble/heap';
-import { outstandingForAll } from '../../ensemble/limitChecks';
-import { withHeadroom } from '../../ensemble/limitTable';
+import { chooseConnectionLimit, outstandingForAll } from '../../ensemble/limitChecks';
 import { sessionBounds } from '../../ensemble/timeouts';
 import { explainAt } from '../../plan/growth';
 import type { PlanFacts } from '../../report/plan';
@@ -99,24 +98,24 @@ export const limitKeys = (facts: PlanFacts): ConfigKey[] => [
   },
 ];
 
-/** Raises the limit if the plan's own clients would exceed it and be locked out. */
 function connectionLimitKey(facts: PlanFacts): ConfigKey {
   const key = 'maxClientCnxns';
   const { maxClientCnxns, clientsPerAddress } = facts.input.ensemble;
   const opened = short(clientsPerAddress, 6);
-  if (missedGoal(facts, 'limit.connectionsPerAddress') !== undefined) {
+  const value = chooseConnectionLimit(facts.input.ensemble);
+  if (value > maxClientCnxns) {
     const reason = l10n.t(
       'raised from the plan’s {0}: one address opens {1} connections, which can all move to one server',
       maxClientCnxns,
       opened,
     );
-    return { key, value: withHeadroom(clientsPerAddress), reason };
+    return { key, value, reason };
   }
   const reason = l10n.t(
     '0 means no limit; one address opens up to {0} connections to a server',
     opened,
   );
-  return { key, value: maxClientCnxns, reason };
+  return { key, value, reason };
 }
 
 /**

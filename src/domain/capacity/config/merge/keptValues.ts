@@ -5,6 +5,7 @@ import { commaList } from '../../../common/joinText';
 import { MIB } from '../../../common/numbers';
 import { isProblems } from '../../../common/problem';
 import { COMMIT_LOG_COUNT } from '../../ensemble/heap';
+import { checkConnectionLimit } from '../../ensemble/limitChecks';
 import { followerSilenceMs } from '../../ensemble/timeouts';
 import { checkGoal, type Goal, goalUsage } from '../../goal';
 import type { EnsembleInput } from '../../inputs/inputFields';
@@ -68,8 +69,8 @@ function checkGoals(facts: PlanFacts, setting: Settings): Goal[] {
     diskBytes: disk.size,
     networkBytesPerSecond: network.size,
     heapBytes: heapMiB(facts) * MIB,
-    // A plan without this limit has no goal for it, which would leave nothing to compare.
-    maxClientCnxns: setting('maxClientCnxns') || Number.MAX_SAFE_INTEGER,
+    // A plan would raise a low limit, so the kept one is checked below.
+    maxClientCnxns: 0,
     globalOutstandingLimit: setting('globalOutstandingLimit'),
     snapCount: setting('snapCount'),
     preAllocBytes: 1024 * setting('preAllocSize'),
@@ -87,6 +88,7 @@ function checkGoals(facts: PlanFacts, setting: Settings): Goal[] {
       const value = goal.value + moreHeap;
       return goal.name === 'ensemble.heap' ? { ...goal, value, isMet: value <= goal.limit } : goal;
     }),
+    checkConnectionLimit(ensemble.clientsPerAddress, setting('maxClientCnxns')),
     ...checkTimeouts(facts, setting, timeouts.followerStartMs),
   ];
 }

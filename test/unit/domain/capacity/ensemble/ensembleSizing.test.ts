@@ -108,7 +108,6 @@ describe('limits', () => {
     expect(broken({}, { maxChildren: limit + 1 })).toEqual(['children']);
     expect(broken({}, { largestDataBytes: DEFAULT_MAX_BUFFER })).toEqual(['data']);
     expect(broken({}, { largestTransactionBytes: DEFAULT_MAX_BUFFER })).toEqual(['data']);
-    expect(broken({ clientsPerAddress: 61 })).toEqual(['connectionsPerAddress']);
     expect(broken({ clientsPerAddress: 1e6, maxClientCnxns: 0 })).toEqual([]);
     expect(broken({}, {}, { connections: 1000 })).toEqual(['openFiles']);
     expect(broken({ globalOutstandingLimit: 1000 }, {}, { response: 0.02 })).toEqual([

@@ -260,9 +260,6 @@ describe('a setting', SLOW, () => {
         heapBytes,
         snapCount: read(/^snapCount=(\d+)/m, 100_000),
         globalOutstandingLimit: read(/^globalOutstandingLimit=(\d+)/m, 1000),
-        ...(clientsPerAddress > 20 && {
-          clientsPerAddress: Math.round(factor * clientsPerAddress),
-        }),
       }),
     ) as Evaluation;
     const misses = (goal: string) => goals.some(({ name, isMet }) => name === goal && !isMet);
@@ -276,7 +273,8 @@ describe('a setting', SLOW, () => {
       sessionTimeout: neededSessionMs > load.shortestSessionMs,
       snapCount: misses('ensemble.disk') || shape.usage.disk + shape.restartUsage.disk > 200e6,
       globalOutstandingLimit: misses('limit.outstanding'),
-      maxClientCnxns: misses('limit.connectionsPerAddress'),
+      maxClientCnxns:
+        clientsPerAddress > 20 && factor * clientsPerAddress > read(/^maxClientCnxns=(\d+)/m),
       'jute.maxbuffer': misses('limit.children'),
       openFiles: misses('limit.openFiles'),
     };
@@ -313,6 +311,7 @@ describe('a setting', SLOW, () => {
       { ...roomy, tls: true },
     ],
     [['maxClientCnxns'], { sessions: 100 }, { clientsPerAddress: 42 }],
+    [['maxClientCnxns'], { sessions: 100 }, { clientsPerAddress: 100 }],
     [
       ['globalOutstandingLimit', 'sessionTimeout'],
       { writesPerSecond: 1000 },

@@ -74,7 +74,6 @@ describe('the nearest plan', () => {
       { writeGoalMs: 80 },
     ],
     ['a measured fsync time', { ensemble: { fsyncMs: 25, writeGoalMs: 20 } }, { writeGoalMs: 30 }],
-    ['clients behind NAT', { ensemble: { clientsPerAddress: 500 } }, { maxClientCnxns: 625 }],
     [
       'many measured writes',
       { ...testedPlan(1.8), ensemble: { utilizationGoal: 0.5 } },
@@ -138,10 +137,10 @@ describe('the nearest plan', () => {
   });
 
   test('lists the changes that help, even if they are not enough', () => {
-    const document = { ownLoad: { maxChildren: 2e6 }, ensemble: { clientsPerAddress: 500 } };
+    const document = { ownLoad: { maxChildren: 2e6 }, ensemble: { openFiles: 50 } };
     expect(describeNearest(inputOf(document))).toMatchObject({
       title: 'These changes are needed, but are not enough',
-      changes: [{ input: 'ensemble.maxClientCnxns', to: 625 }],
+      changes: [{ input: 'ensemble.openFiles', to: 100 }],
     });
   });
 });

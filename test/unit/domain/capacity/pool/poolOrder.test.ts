@@ -186,6 +186,15 @@ describe('a queue', () => {
     expect(countIn({})).toBe(Infinity);
   });
 
+  it('offers a larger size that saves no server only if it is chosen', () => {
+    const listCounts = (pool: object) =>
+      factsOf(
+        inputOf({ uses: { queue: { ...QUEUE, messagesPerSecond: 100 } }, pool }),
+      ).computed.order?.offers.map(({ size }) => size.servers);
+    expect(listCounts({})).toHaveLength(1);
+    expect(listCounts({ cores: 16 })).toEqual([listCounts({}), listCounts({})].flat());
+  });
+
   it('is sized by bytes, and shows the same choice in its text and in PLAN.md', () => {
     const facts = factsOf(inputOf({ uses: { queue: QUEUE } }));
     for (const text of [formatPlan('', facts), findFile(generateFiles(facts), 'PLAN.md').text]) {
@@ -225,6 +234,13 @@ describe('a cache', () => {
       ensemble: { growthPerYear: 1 },
     };
     expect(problemsOf(inputOf(plan))[0]?.message).toMatch(/^After growth to 8×.*hottest key/);
+  });
+
+  it('refuses an address that is listed twice', () => {
+    const pool = { preset: 'twemproxy-ketama', serverAddresses: ['a:1', 'a:1'] };
+    expect(problemsOf(inputOf({ ...planOf(1e4), pool }))).toMatchObject([
+      { code: 'server.duplicate', where: 'pool.serverAddresses' },
+    ]);
   });
 
   const proxyFile = (plan: object): string =>

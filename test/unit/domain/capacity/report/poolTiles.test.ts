@@ -49,8 +49,14 @@ describe('a plan with a pool', () => {
 
   it('says so if the data needs the spare server', () => {
     // One server of 8 GiB handles the requests, but can't hold 9.9 GiB.
-    const { tiles } = report(planOf('cache', {}, { pool: { cores: 4 } }));
+    const instanceTypes = [{ cores: 4, memoryBytes: 2 ** 33 }];
+    const { tiles } = report(planOf('cache', {}, { pool: { instanceTypes } }));
     expect(tiles[0]?.reason).toBe('1 for the load, and 1 spare, but 2 are needed for memory');
+  });
+
+  it('doesn’t explain the count with storage that was cut to fit it', () => {
+    const { tiles } = report(planOf('cache', {}, { pool: { cores: 4 } }));
+    expect(tiles[0]?.reason).toBe('1 for the load, and 1 spare');
   });
 
   const LARGE = { cores: 64, requestsPerCore: 20_000, memoryBytes: 1e12, diskBytes: 1e14 };

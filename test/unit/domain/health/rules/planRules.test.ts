@@ -144,7 +144,7 @@ describe('the plan rules', () => {
     );
     const { goals } = factsOf(planFor(LOAD, { clientsPerAddress: 100 })).plan;
     expect(finding?.remedy.at(-1)?.command).toBe('maxClientCnxns=125');
-    expect(goals.find(({ isMet }) => !isMet)?.advice).toContain('maxClientCnxns to at least 125');
+    expect(goals.find(({ name }) => name === 'limit.connectionsPerAddress')?.limit).toBe(125);
   });
 
   it('pass nothing without samples', () => {

@@ -277,7 +277,7 @@ describe('writing config files', () => {
 
   it('warns about missed goals before writing, and does not write on a second Enter', async () => {
     const folder = new MemoryFolder();
-    const missing = sampleFacts('queue', { clientsPerAddress: 500 });
+    const missing = sampleFacts('queue', { openFiles: 50 });
     const [, warning = ''] = (await run(folder, missing, ...FIRST, 'cancel')).labels;
     expect(warning).toMatch(/^This plan needs a change/);
     await run(

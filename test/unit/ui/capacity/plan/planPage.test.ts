@@ -150,7 +150,7 @@ describe('the plan editor page', () => {
   });
 
   it('offers the changes that meet all missed goals', () => {
-    const given = { clientsPerAddress: 500, openFiles: 50 };
+    const given = { voters: 3, survives: 'failureDuringMaintenance', openFiles: 50 };
     const { nearest } = buildReport(
       changeInputs(
         SOLR,
@@ -158,7 +158,7 @@ describe('the plan editor page', () => {
       ),
     );
     expect(nearest?.()?.changes.map(({ text }) => text)).toEqual([
-      'Ensemble › maxClientCnxns: 60 → 625',
+      'Ensemble › Voters: 3 → 5',
       'Ensemble › Open file limit: 50 → 150',
     ]);
   });

@@ -145,6 +145,7 @@ describe('merge', () => {
     ['SERVER_JVMFLAGS="-Xms1g -Xmx2g"\n', 2048],
     ['# -Xmx4g\nexport JVMFLAGS=-Xmx1572864k\n', 1536],
     ['ZK_SERVER_HEAP=1000\n', 1000],
+    ['SERVER_JVMFLAGS="-Xmx1g -Xmx3g -Xmx1536m"\n', 1536],
     ['SERVER_JVMFLAGS="-Xmx2g"\nexport CLIENT_JVMFLAGS="-Xmx256m"\n', 2048],
   ])('keeps the heap size in %j', (own, heap) => {
     const existing = new Map([['java.env', own]]);
