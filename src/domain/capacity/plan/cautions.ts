@@ -9,7 +9,6 @@ import { DEFAULT_COSTS } from '../inputs/costs';
 import type { PlanInput } from '../inputs/inputFields';
 import { listContradictions } from '../load/profiles/profiles';
 import { countPrimaries, sizePool } from '../pool/sizing';
-import { ceilSignificant } from '../rounding';
 import { copiesText } from '../workloads/demand';
 import type { Evaluation } from './evaluate';
 import { labelEnsemble } from './labels';
@@ -40,7 +39,7 @@ export function listCautions(input: PlanInput, planned: Evaluation): Caution[] {
       l10n.t(
         'A session timeout of {0} ms is less than three times the longest pause. Use at least {1} ms, or shorten the pauses.',
         short(load.shortestSessionMs, 6),
-        short(ceilSignificant(neededSessionMs), 6),
+        short(suggestSessionMs(planned), 6),
       ),
   ];
   const remarks = [
@@ -77,6 +76,15 @@ export function listCautions(input: PlanInput, planned: Evaluation): Caution[] {
   return [...poolRisks, ...ofEnsemble, describeHotKey(planned)].flatMap((message, at) =>
     message ? [{ message, isRisk: at < poolRisks.length + risks.length }] : [],
   );
+}
+
+/**
+ * A longer timeout means fewer pings, which raises the mean response time, and with it the needed
+ * timeout. So this allows for the slowest response, a write's, and rounds up to whole seconds.
+ */
+function suggestSessionMs({ shape, sizing }: Evaluation): number {
+  const slowerSeconds = Math.max(0, shape.burst.write.total - sizing.response);
+  return 1000 * Math.ceil(sizing.timeouts.neededSessionMs / 1000 + 3 * slowerSeconds);
 }
 
 /** A queue's load is spread by partition, so a server without a copy of one takes none of it. */

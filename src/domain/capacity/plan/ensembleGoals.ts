@@ -8,7 +8,7 @@ import { targetRestartSeconds, targetUtilization } from '../inputs/targets';
 import { hasBurst, type ZooKeeperLoad } from '../load/zooKeeperLoad';
 import { type LimitBasis, isUnproven } from './calibration';
 import { type EnsembleShape, type Resource, RESOURCES, VOTERS_TO_SURVIVE } from './ensembleShape';
-import type { EnsembleSizing } from './ensembleSizing';
+import { type EnsembleSizing, explainLargeHeap } from './ensembleSizing';
 
 /** ZooKeeper's servers under one load. */
 export interface LoadedEnsemble {
@@ -146,7 +146,10 @@ function checkMachine({ sizing }: LoadedEnsemble): Goal[] {
     label: l10n.t('Heap per server'),
     limit: heap.size,
     input: 'ensemble.heapBytes',
-    advice: l10n.t('Raise the heap; we recommend {0}.', bytes(heap.recommended)),
+    advice:
+      heap.needed > heap.recommended
+        ? explainLargeHeap(sizing.heap).message
+        : l10n.t('Raise the heap; we recommend {0}.', bytes(heap.recommended)),
   });
   const diskGoal = checkGoal('ensemble.disk', disk.needed, 'B', {
     label: l10n.t('Disk per server'),

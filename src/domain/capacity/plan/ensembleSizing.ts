@@ -86,7 +86,8 @@ export function sizeEnsemble(
   };
 }
 
-function explainLargeHeap({ needed, live }: EnsembleSizing['heap']): Problem {
+/** Says what to do about a load that needs more than the largest heap that we plan. */
+export function explainLargeHeap({ needed, live }: EnsembleSizing['heap']): Problem {
   const size = short(Math.ceil(needed / GIB), 6);
   const message =
     live.watches > needed / 3

@@ -116,7 +116,7 @@ describe('the machine', () => {
     [{ ensemble: { voters: 5, observers: 9 } }, /no measurements/],
     [{ ensemble: { voters: 4 } }, /Use 3 or 5/],
     [{ ensemble: { zones: 2 } }, /third zone/],
-    [{ ensemble: { sessionTimeoutMs: 500 } }, /Use at least 9\d\d ms/],
+    [{ ensemble: { sessionTimeoutMs: 500 } }, /Use at least 1000 ms/],
     [{ ownLoad: { znodes: 45e6 } }, /largest that we plan/],
   ])('for %j, the caution matches %s', (document, caution) => {
     expect(cautionOf(document)).toMatch(caution);
