@@ -121,7 +121,7 @@ export const PROGRAMS = {
     usedBy: [
       'placement/haproxy',
       'campaign/lab',
-      'poolFailover.test',
+      'rings/proxyPrograms',
       'overload.long.test',
       'configConsumers.test: prox',
     ],
@@ -131,7 +131,7 @@ export const PROGRAMS = {
     debian: 'nginx',
     usedBy: [
       'placement/nginx',
-      'poolFailover.test',
+      'rings/proxyPrograms',
       'overload.long.test',
       'configConsumers.test: prox',
     ],
@@ -139,7 +139,7 @@ export const PROGRAMS = {
   twemproxy: {
     find: onPath('nutcracker'),
     debian: 'nutcracker',
-    usedBy: ['placement/twemproxy', 'configConsumers.test: prox'],
+    usedBy: ['placement/twemproxy', 'rings/proxyPrograms', 'configConsumers.test: prox'],
   },
   libmemcached: {
     find: hasHeader('gcc', 'libmemcached-1.0/memcached.h'),
