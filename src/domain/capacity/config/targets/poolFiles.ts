@@ -69,7 +69,11 @@ export function poolFiles(
     ejects,
   });
   if (isProblems(config)) {
-    return config.map(({ code, message }) => ({ code, message: `${path}: ${message}` }));
+    return config.map(({ code, message }) => ({
+      code,
+      message: `${path}: ${message}`,
+      where: path,
+    }));
   }
   const lines = [
     reason(planLine(facts, options.planFile)),
