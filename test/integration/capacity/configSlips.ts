@@ -93,6 +93,8 @@ function mistype(line: string): string[] {
     line.toLowerCase(),
   ]);
   lines.delete(line);
+  // Releases disagree: 3.8.0 takes this for no port, and 3.9.6 for any free one.
+  lines.delete('clientPort=0');
   return [...lines];
 }
 

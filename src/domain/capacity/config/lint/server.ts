@@ -127,7 +127,7 @@ const PREREQUISITES = {
 };
 
 function lintPrerequisites(cfg: ZooCfg): LintFinding[] {
-  const isOn = (key: string): boolean => !/^(?:false|0)$/i.test(cfgValue(cfg, key) ?? 'false');
+  const isOn = (key: string): boolean => !/^false$/i.test(cfgValue(cfg, key) ?? 'false');
   return Object.entries(PREREQUISITES).flatMap(([key, needed]) => {
     const entry = cfg.values.get(key);
     if (entry === undefined || !isOn(key) || isOn(needed)) return [];
