@@ -1,0 +1,204 @@
+// Reads a plan's advice as a user would, enters what it says, and expects not to be asked again.
+
+import { assert, integer, property } from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import {
+  describeLargeWrites,
+  listCautions,
+} from '../../../../../src/domain/capacity/plan/cautions';
+import { evaluate } from '../../../../../src/domain/capacity/plan/evaluate';
+import { findNearestPlan } from '../../../../../src/domain/capacity/plan/nearest';
+import { parseFieldPath, withValueAt } from '../../../../../src/domain/capacity/plan/paths';
+import type { Adjustable } from '../../../../../src/domain/capacity/plan/repairs';
+import { GIB, MIB } from '../../../../../src/domain/common/numbers';
+import { isProblems } from '../../../../../src/domain/common/problem';
+import { effort } from '../../../../tools/long';
+import { findFile, generateFiles } from '../config/configSupport';
+import { anyPlanDocument } from './anyDocument';
+import { factsOf, inputOf, testedPlan } from './planSupport';
+
+/** Values by the path of their input. */
+type Entries = Readonly<Record<string, unknown>>;
+
+const enter = (document: object, entries: Entries): object =>
+  Object.entries(entries).reduce(
+    (all, [path, value]) => withValueAt(all, parseFieldPath(path), value) as object,
+    document,
+  );
+
+function readAdvice(document: object): string {
+  const input = inputOf(document);
+  const planned = evaluate(input);
+  if (isProblems(planned)) return planned.map(({ message }) => message).join('\n');
+  return [
+    ...planned.goals.filter(({ isMet }) => !isMet).map(({ advice }) => advice),
+    ...listCautions(input, planned).map(({ message }) => message),
+    describeLargeWrites(planned.sizing.machine),
+  ].join('\n');
+}
+
+const AMOUNT = String.raw`(\d+(?:[,.]\d+)*(?: [KMGT]iB)?)`;
+
+function readAmount(text: string): number {
+  const [digits = '', unit] = text.replaceAll(',', '').split(' ');
+  if (!unit) return Number(digits);
+  return Math.round(Number(digits) * 1024 ** ' KMGT'.indexOf(unit.charAt(0)));
+}
+
+const addresses = (count: number): string[] =>
+  Array.from({ length: count }, (_, at) => `10.0.${at >> 8}.${at & 255}:11211`);
+
+const cache = (more: object = {}, pool: object = {}): Entries => ({
+  uses: { cache: { getsPerSecond: 2e5, items: 1e7, itemBytes: 300, ...more } },
+  pool: { preset: 'twemproxy-ketama', ...pool },
+});
+const FEW_PARTITIONS = {
+  uses: { queue: { messagesPerSecond: 1e4, messageBytes: 100, partitions: 3, processingMs: 4 } },
+};
+const FEW_CONNECTIONS = {
+  uses: { database: { readsPerSecond: 1e4, datasetBytes: 1e11, connections: 1 } },
+};
+const FEW_REQUESTS = { 'ownLoad.writesPerSecond': 3000, 'ensemble.globalOutstandingLimit': 2 };
+const HEAP = 'ensemble.heapBytes';
+const MEMORY = 'ensemble.memoryBytes';
+const DISK = 'ensemble.diskBytes';
+const ADDRESSES = 'pool.serverAddresses';
+
+/** Advice that names amounts (`#`), the input for each amount, and entries that provoke it. */
+const ADVICE: [text: string, inputs: string[], cause: Entries][] = [
+  ['List at least # addresses', [ADDRESSES], cache({}, { serverAddresses: addresses(1) })],
+  [
+    'only the primaries .* needs #',
+    [ADDRESSES],
+    cache({ replicationFactor: 2 }, { serverAddresses: addresses(40) }),
+  ],
+  ['Allow at least # ms', ['pool.responseGoalMs'], cache({}, { responseGoalMs: 0.01 })],
+  [
+    'kept it on # servers',
+    ['pool.hottestKeyCopies'],
+    cache({ getsPerSecond: 1e6 }, { hottestKeyShare: 0.13 }),
+  ],
+  ['A group needs # consumers', ['uses.queue.partitions'], FEW_PARTITIONS],
+  ['at least # connections', ['uses.database.connections'], FEW_CONNECTIONS],
+  ['at least # open files', ['ensemble.openFiles'], { 'ensemble.openFiles': 50 }],
+  ['globalOutstandingLimit to at least #', ['ensemble.globalOutstandingLimit'], FEW_REQUESTS],
+  ['at least # of memory', [MEMORY], { 'ownLoad.znodes': 5e6, [MEMORY]: GIB }],
+  ['of memory; we recommend #', [MEMORY], { 'ownLoad.znodes': 5e6, [MEMORY]: GIB }],
+  ['Lower the heap to #', [HEAP], { [HEAP]: 8 * GIB, [MEMORY]: 8 * GIB }],
+  ['Raise the heap; we recommend #', [HEAP], { 'ownLoad.znodes': 5e6, [HEAP]: GIB / 4 }],
+  ['plan a # heap, in # of memory', [HEAP, MEMORY], { [HEAP]: GIB / 2 }],
+  [
+    'usual margin; we recommend #, in #',
+    [HEAP, MEMORY],
+    { 'ownLoad.znodes': 5e7, [HEAP]: 30 * GIB },
+  ],
+  ['at least # of disk', [DISK], { [DISK]: 1e8 }],
+  ['for a day; we recommend #', [DISK], { 'ownLoad.writesPerSecond': 3000, [DISK]: 10 * GIB }],
+  ['we recommend # cores', ['ensemble.cores'], { 'ensemble.cores': 1 }],
+  ['Use at least # ms', ['ensemble.sessionTimeoutMs'], { 'ensemble.sessionTimeoutMs': 500 }],
+  ['survive a failure. Use #', ['ensemble.voters'], { 'ensemble.voters': 2 }],
+  ['no more failures .* Use #', ['ensemble.voters'], { 'ensemble.voters': 4 }],
+];
+
+describe('following advice settles it', { timeout: effort(30_000, 600_000) }, () => {
+  test.each(ADVICE)('%s', (text, inputs, cause) => {
+    const pattern = new RegExp(text.replaceAll('#', AMOUNT));
+    expect(readAdvice(enter({}, cause))).toMatch(pattern);
+    assert(
+      property<[object]>(anyPlanDocument, (base) => {
+        const document = enter(base, cause);
+        const amounts = pattern.exec(readAdvice(document))?.slice(1).map(readAmount);
+        if (!amounts) return;
+        const followed = inputs.reduce((all, path, at) => {
+          const amount = amounts[at] ?? NaN;
+          return enter(all, { [path]: path === ADDRESSES ? addresses(amount) : amount });
+        }, document);
+        expect(readAdvice(followed)).not.toMatch(pattern);
+      }),
+      { numRuns: effort(8, 200), examples: [[{}]] },
+    );
+  });
+
+  test('a pool has the same size, however many of its servers are listed', () => {
+    assert(
+      property(integer({ min: 5e4, max: 2e6 }), (getsPerSecond) => {
+        const countWith = (listed: number): number => {
+          const planned = evaluate(
+            inputOf(cache({ getsPerSecond }, { serverAddresses: addresses(listed) })),
+          );
+          return isProblems(planned) ? 0 : (planned.pool?.size.servers ?? 0);
+        };
+        const servers = countWith(0);
+        expect(servers).toBeGreaterThan(1);
+        for (const missing of [0, 1, 2]) expect(countWith(servers - missing)).toBe(servers);
+      }),
+      { numRuns: effort(15, 300) },
+    );
+  });
+
+  const LARGE_WRITES = { 'ownLoad.writesPerSecond': 1000, 'ownLoad.dataBytes': 5000 };
+  /** Entries that make the nearest plan change each input that it can. */
+  const CAUSES: Record<Adjustable, Entries> = {
+    'ensemble.voters': { 'ensemble.voters': 3, 'ensemble.survives': 'failureDuringMaintenance' },
+    'ensemble.observers': {
+      ...testedPlan(0.7, {
+        mix: { readsPerSecond: 9e4, writesPerSecond: 0, readBytes: 100, writeBytes: 100 },
+      }),
+      ownLoad: { readsPerSecond: 9e4 },
+    },
+    'ensemble.logDevice': { 'ensemble.logDevice': 'hdd', 'ensemble.writeGoalMs': 5 },
+    'ensemble.cores': { 'ownLoad.readsPerSecond': 1e5, 'ensemble.cores': 0.25 },
+    [MEMORY]: { 'ownLoad.znodes': 5e6, [MEMORY]: GIB },
+    [HEAP]: { 'ownLoad.znodes': 5e6, [HEAP]: GIB / 4 },
+    [DISK]: { [DISK]: 1e8 },
+    'ensemble.networkBytesPerSecond': { ...LARGE_WRITES, 'ensemble.networkBytesPerSecond': 1e6 },
+    'ensemble.diskBytesPerSecond': { ...LARGE_WRITES, 'ensemble.diskBytesPerSecond': 1e6 },
+    'ensemble.snapCount': {
+      ...LARGE_WRITES,
+      'ownLoad.znodes': 1e5,
+      'ensemble.snapCount': 1000,
+      'ensemble.diskBytesPerSecond': 1e8,
+    },
+    'ensemble.maxBufferBytes': { 'ownLoad.largestDataBytes': 3 * MIB },
+    'ensemble.openFiles': { 'ensemble.openFiles': 50 },
+    'ensemble.globalOutstandingLimit': FEW_REQUESTS,
+    'ensemble.restartGoalSeconds': {
+      'ownLoad.sessions': 5e4,
+      'ownLoad.watches': 1e7,
+      'ensemble.cores': 64,
+      'ensemble.restartGoalSeconds': 1,
+    },
+    'ensemble.utilizationGoal': { ...testedPlan(1.8), 'ensemble.utilizationGoal': 0.5 },
+    'ensemble.writeGoalMs': { 'ensemble.fsyncMs': 25, 'ensemble.writeGoalMs': 20 },
+    'pool.zones': cache({}, { zones: 1, survivesZoneLoss: true }),
+    'pool.hottestKeyCopies': cache({ getsPerSecond: 1e6 }, { hottestKeyShare: 0.5 }),
+    'pool.responseGoalMs': cache({}, { responseGoalMs: 0.01 }),
+    'pool.utilizationGoal': cache(
+      { getsPerSecond: 1e8 },
+      { preset: 'even-shards', utilizationGoal: 0.01, cores: 2 },
+    ),
+    'uses.queue.partitions': FEW_PARTITIONS,
+    'uses.database.connections': FEW_CONNECTIONS,
+  };
+  const listChanges = (document: object): Entries =>
+    Object.fromEntries(
+      findNearestPlan(inputOf(document)).changes.map(({ input, to }) => [input, to]),
+    );
+
+  test.each(Object.entries(CAUSES))('the nearest plan’s %s', (input, cause) => {
+    expect(Object.keys(listChanges(enter({}, cause)))).toContain(input);
+    assert(
+      property<[object]>(anyPlanDocument, (base) => {
+        const document = enter(base, cause);
+        expect(listChanges(enter(document, listChanges(document)))).toEqual({});
+      }),
+      { numRuns: effort(2, 20), examples: [[{}]] },
+    );
+  });
+});
+
+test('a plan doesn’t object to the connection limit that its zoo.cfg raises', () => {
+  const facts = factsOf(inputOf({ ensemble: { clientsPerAddress: 100 } }));
+  expect(findFile(generateFiles(facts), 'zoo.cfg').text).toContain('\nmaxClientCnxns=125\n');
+  expect(facts.plan.goals.filter(({ isMet }) => !isMet)).toEqual([]);
+});
