@@ -71,7 +71,7 @@ export function poolFiles(
   if (isProblems(config)) {
     return config.map(({ code, message }) => ({
       code,
-      message: `${path}: ${message}`,
+      message,
       where: path,
     }));
   }

@@ -123,7 +123,7 @@ describe('pool configuration', () => {
 
   it.each(['10.0.0.2:6379 server2', '10.0.0.2'])('refuses a plan’s address %j', (address) => {
     expect(() => plannedFiles('twemproxy-ketama', ['10.0.0.1:6379', address])).toThrow(
-      'pool/zookeeper.twemproxy.yml: The address of server 2 is not host:port.',
+      'The address of server 2 is not host:port.',
     );
   });
 
