@@ -1,5 +1,5 @@
 import * as l10n from '../../../base/l10n';
-import { bytes, GIB, MIB } from '../../common/numbers';
+import { bytes, byteUnit, GIB, MIB } from '../../common/numbers';
 import { SERVER_LIMITS } from '../ensemble/limitTable';
 import { checkGoal, type Goal } from '../goal';
 import { TYPICAL_DISK_BANDWIDTH } from '../inputs/costs';
@@ -122,7 +122,8 @@ function checkResources(input: EnsembleInput, ensemble: LoadedEnsemble): Goal[] 
 
 /** Rounds bytes up to a size that is shown exactly, so that the suggested size is enough. */
 function roundUp(size: number): number {
-  const step = size < GIB ? MIB : size < 10 * GIB ? GIB / 2 : GIB;
+  const unit = byteUnit(size).size;
+  const step = size < GIB ? MIB : size < 10 * unit ? unit / 2 : unit;
   return step * Math.ceil(size / step);
 }
 

@@ -177,7 +177,7 @@ function sizeMemory(input: EnsembleInput, load: ZooKeeperLoad, model: Estimates[
       size: memorySize,
       isStated: stated > 0,
       needed: leastFor(Math.max(needed, input.heapBytes)),
-      recommended: orderFor(Math.max(recommended, size)),
+      recommended: orderFor(Math.max(recommended, size, needed)),
       minimum: orderFor(MINIMUM_MARGIN * needed),
       isRaised,
       reason: stated || size < needed ? use : explainOrder(),
