@@ -10,7 +10,7 @@ import { growUses } from '../load/profiles/profiles';
 import type { LoadedEnsemble } from './ensembleGoals';
 import type { EnsembleSizing } from './ensembleSizing';
 import { horizonOf } from './horizon';
-import type { Size } from './machine';
+import type { Machine, Size } from './machine';
 
 /** The models are not extrapolated beyond this multiple of the load. */
 export const MAX_HEADROOM = 1000;
@@ -53,7 +53,7 @@ export function growInput(input: PlanInput, factor: number): PlanInput {
 /**
  * Returns the ensemble at the plan's horizon. If the data outgrows the largest heap, or a stated
  * memory or disk, returns it at that point: files for a larger load wouldn't fit the machine.
- * Undefined if there is no growth, or no room for any.
+ * Undefined if there is no growth, or no load can be evaluated.
  */
 export function growToHorizon(
   input: EnsembleInput,
@@ -62,18 +62,41 @@ export function growToHorizon(
   const horizon = horizonOf(input);
   if (!horizon) return undefined;
   let found: GrownEnsemble | undefined;
+  let atHorizon: Machine | undefined;
   let low = 1;
   let high = Math.min(MAX_HEADROOM, horizon.factor);
   for (let step = 0; step <= BISECTIONS && low < high; step++) {
     const factor = step === 0 ? high : Math.sqrt(low * high);
     const grown = evaluateAt(factor);
+    if (step === 0 && !isProblems(grown)) atHorizon = grown.sizing.machine;
     if (isProblems(grown) || !holdsData(grown.sizing)) high = factor;
     else {
       low = factor;
       found = { ...grown, factor };
     }
   }
-  return found;
+  if (!atHorizon) return found;
+  const held = found ?? evaluateAt(1);
+  if (isProblems(held)) return undefined;
+  const machine = withAdviceFor(atHorizon, held.sizing.machine);
+  return { ...held, factor: low, sizing: { ...held.sizing, machine } };
+}
+
+/**
+ * Advises on a stated size for the whole horizon. Advice for only the growth that this size holds
+ * would rise each time that the user followed it.
+ */
+function withAdviceFor(atHorizon: Machine, machine: Machine): Machine {
+  const { heap, memory, disk } = machine;
+  const { recommended, forLargeWrites } = atHorizon.heap;
+  return {
+    ...machine,
+    ...((heap.isStated || memory.isStated) && {
+      heap: { ...heap, recommended, forLargeWrites },
+      memory: { ...memory, recommended: atHorizon.memory.recommended },
+    }),
+    ...(disk.isStated && { disk: { ...disk, recommended: atHorizon.disk.recommended } }),
+  };
 }
 
 const holdsData = ({ machine: { heap, memory, disk } }: EnsembleSizing): boolean =>

@@ -178,7 +178,7 @@ describe('writing a plan into a working zoo.cfg', () => {
     expect([value('maxSessionTimeout'), notes]).toEqual([expected, messages]);
   });
 
-  it.each(['24', '2d'])('keeps a longer retention, which the disk has room for: %s', (interval) => {
+  it.each(['24', '1d'])('keeps a longer retention, which the disk has room for: %s', (interval) => {
     const own = ['autopurge.snapRetainCount=30', `autopurge.purgeInterval=${interval}`];
     const { files, notes } = write({ 'zoo.cfg': `${WORKING}${own.join('\n')}\n` });
     expect(files.get('zoo.cfg')?.split('\n')).toEqual(expect.arrayContaining(own));

@@ -33,7 +33,7 @@ describe('generated comments for values that miss a goal', () => {
       openFiles: 200,
       memoryBytes: 600 * 2 ** 20,
       heapBytes: 2 ** 30,
-      globalOutstandingLimit: 2,
+      globalOutstandingLimit: 1,
     }),
   );
   const reasons = (path: string, start: string): string[] =>

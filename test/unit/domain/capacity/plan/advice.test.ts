@@ -109,16 +109,8 @@ const ADVICE: [text: string, inputs: string[], cause: Entries][] = [
   ['no more failures .* Use #', ['ensemble.voters'], { 'ensemble.voters': 4 }],
 ];
 
-/**
- * A known gap: a margin is advised for the growth that the stated machine can hold. A larger machine
- * holds more growth, so it can be advised a larger margin.
- */
-const MARGINS = /^(?:plan a|usual margin|for a day)/;
-
-function findGrowth(document: object): number {
-  const planned = evaluate(inputOf(document));
-  return isProblems(planned) ? 1 : planned.sizedFor.factor;
-}
+/** A small stated machine holds none of this plan's growth. */
+const OUTGROWN = { ownLoad: { znodes: 15e6 }, ensemble: { growthPerYear: 0.3 } };
 
 describe('following advice settles it', { timeout: effort(30_000, 600_000) }, () => {
   test.each(ADVICE)('%s', (text, inputs, cause) => {
@@ -133,10 +125,9 @@ describe('following advice settles it', { timeout: effort(30_000, 600_000) }, ()
           const amount = amounts[at] ?? NaN;
           return enter(all, { [path]: path === ADDRESSES ? addresses(amount) : amount });
         }, document);
-        if (MARGINS.test(text) && findGrowth(followed) > findGrowth(document)) return;
         expect(readAdvice(followed)).not.toMatch(pattern);
       }),
-      { numRuns: effort(8, 200), examples: [[{}]] },
+      { numRuns: effort(8, 200), examples: [[{}], [OUTGROWN]] },
     );
   });
 

@@ -148,7 +148,7 @@ describe('a file that is merged by key', () => {
       ['zookeeper.service', '-/srv/zk/data -/wal'],
       ['prometheus-rules.yml', '/srv/zk/data', '/wal'],
       ['docker-compose.yml', 'HEAP: "6144"', 'INIT_LIMIT: "300"', 'maxbuffer=4194304'],
-      ['kubernetes.yml', '"6144"', 'tickTime = 600 s'],
+      ['kubernetes.yml', '"6144"', 'value: "300"'],
     ] as const) {
       for (const text of texts) expect(read(path)).toContain(text);
     }
