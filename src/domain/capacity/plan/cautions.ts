@@ -57,6 +57,8 @@ export function listCautions(input: PlanInput, planned: Evaluation): Caution[] {
         'With two zones, losing the larger one stops the ensemble. Put a voter in a third zone.',
       ),
     describeMissingMargin(planned),
+    sizing.machine.heap.size < sizing.heap.recommended &&
+      l10n.t('Health allows more for garbage collection, so it may call this heap full.'),
     sizing.slowQuorum > NOTICEABLE_SHARE &&
       l10n.t(
         'Snapshots slow down writes {0} of the time. Put the log on its own disk.',

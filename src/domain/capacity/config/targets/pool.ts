@@ -225,6 +225,7 @@ function writeHaproxy(pool: CheckedPool): string {
     `backend ${pool.name}`,
     '    mode http',
     balance === '' && `    ${HAPROXY_KEYS}`,
+    balance === '' && '    # Requests without this header go by round robin.',
     `    balance ${balance || 'hdr(x-key)'}`,
     `    hash-type ${method} ${options['hash']}${options['avalanche'] === true ? ' avalanche' : ''}`,
     `    timeout connect ${CONNECT_TIMEOUT}`,

@@ -31,7 +31,7 @@ export function proxyInstructions(facts: PlanFacts, name: string): string[] {
   return [
     '# Configure the pool’s proxy',
     '',
-    `Copy the optional file \`${path}\` into the proxy’s configuration.`,
+    `*Add the pool’s proxy configuration*, or \`--write=pool\`, writes \`${path}\`. Copy it into the proxy’s configuration.`,
     ...usageNotes(facts, path),
   ];
 }

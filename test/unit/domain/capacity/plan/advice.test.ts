@@ -214,3 +214,10 @@ test('a plan doesn’t object to the connection limit that its zoo.cfg raises', 
   expect(findFile(generateFiles(facts), 'zoo.cfg').text).toContain('\nmaxClientCnxns=125\n');
   expect(facts.plan.goals.filter(({ isMet }) => !isMet)).toEqual([]);
 });
+
+test('a plan says so if Health will call its heap full', () => {
+  const ownLoad = { znodes: 100_000, dataBytes: 300, watches: 100_000, sessions: 50 };
+  const tight = { ownLoad, ensemble: { heapBytes: 150 * 2 ** 20 } };
+  expect(readAdvice(tight)).toContain('call this heap full');
+  expect(readAdvice({ ownLoad })).not.toContain('call this heap full');
+});
