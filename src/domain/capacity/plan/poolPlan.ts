@@ -152,7 +152,7 @@ export function checkPoolGoals(input: PlanInput, pool: PoolChoice): Goal[] {
     goals.push(
       checkGoal('pool.knownServers', known, '1', {
         relation: 'atLeast',
-        label: l10n.t('Servers known by address'),
+        label: l10n.t('Listed server addresses'),
         input: 'pool.serverAddresses',
         limit: primaries,
         advice: l10n.t('List at least {0} addresses.', primaries),

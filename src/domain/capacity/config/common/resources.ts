@@ -7,6 +7,11 @@ import { heapMiB, neededMiB } from './facts';
 
 /** Assumed: the collector and the compiler use this many cores on average. */
 const JVM_CORES = 0.5;
+/**
+ * A pod may land on a larger node than planned, where the JVM starts more threads. Going from 2 to
+ * 64 cores added about 60 MiB to a real server.
+ */
+const POD_MARGIN_MIB = 120;
 
 /** Sizes a container's memory and cores, and gives the reasons. */
 export function containerResources(facts: PlanFacts, runsOn: 'compose' | 'kubernetes') {
@@ -21,6 +26,8 @@ export function containerResources(facts: PlanFacts, runsOn: 'compose' | 'kubern
   );
   return {
     mebibytes,
+    /** A pod requests `mebibytes`, and is killed above this. */
+    podLimitMiB: Math.max(mebibytes, needed + POD_MARGIN_MIB),
     fits: needed <= room,
     memoryReason:
       needed <= room

@@ -9,7 +9,7 @@ import { formatVolumeSize } from './kubernetesClaims';
 /** Returns a Markdown section with the plan's values, for those who install by other means. */
 export function chartValues(facts: PlanFacts): string[] {
   const { voters, observers } = facts.computed.shape.shape;
-  const { cores, mebibytes, fits } = containerResources(facts, 'kubernetes');
+  const { cores, mebibytes, podLimitMiB, fits } = containerResources(facts, 'kubernetes');
   const { data, log } = splitDisk(facts);
   const keys = withoutDefaults([...sizingKeys(facts), WHITELIST_KEY, PAUSE_MONITOR_KEY]);
   return [
@@ -25,7 +25,7 @@ export function chartValues(facts: PlanFacts): string[] {
         ['JVM options', `\`${[...jvmFlags(facts), PRE_TOUCH].join(' ')}\``],
         [
           'Pod requests',
-          `\`cpu: ${cores}\`, \`memory: ${mebibytes}Mi\`; the same memory limit, and no CPU limit${fits ? '' : '. Nodes must be larger than the machine above'}`,
+          `\`cpu: ${cores}\`, \`memory: ${mebibytes}Mi\`; a memory limit of \`${podLimitMiB}Mi\`, and no CPU limit${fits ? '' : '. Nodes must be larger than the machine above'}`,
         ],
         [
           'Volumes',

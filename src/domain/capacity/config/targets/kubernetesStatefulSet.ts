@@ -107,7 +107,10 @@ const SHORT_DNS_CACHE = [
 
 function container(facts: PlanFacts, set: PodSet): string[] {
   const { firstId, variables, leaving, hasTls, claims } = set;
-  const { mebibytes, memoryReason, cores, coresReason } = containerResources(facts, 'kubernetes');
+  const { mebibytes, podLimitMiB, memoryReason, cores, coresReason } = containerResources(
+    facts,
+    'kubernetes',
+  );
   return [
     '        - name: zookeeper',
     `          image: ${IMAGE}`,
@@ -144,7 +147,7 @@ function container(facts: PlanFacts, set: PodSet): string[] {
     `              ${reason(coresReason)}`,
     `              cpu: "${cores}"`,
     '            limits:',
-    `              memory: ${mebibytes}Mi`,
+    `              memory: ${podLimitMiB}Mi`,
     `          ${reason('together with the pod’s securityContext above, meets the “restricted” Pod Security Standard')}`,
     '          securityContext:',
     '            allowPrivilegeEscalation: false',

@@ -75,3 +75,12 @@ describe('generated comments for values that miss a goal', () => {
     expect(short).toMatch(/600 MiB per server are too little: a server needs 1\.\d+ GiB/);
   });
 });
+
+it('does not enforce the estimate of a pod’s memory when the heap fills its node', () => {
+  const facts = sampleFacts('queue', { runsOn: 'kubernetes', memoryBytes: 2 * 2 ** 30 });
+  const { text } = findFile(generateFiles(facts), 'kubernetes.yml');
+  const read = (pattern: RegExp): number => Number(pattern.exec(text)?.[1]);
+  expect(read(/requests:\s+memory: (\d+)Mi/)).toBe(954);
+  // With 64 cores in view, a real server with this heap took 976 MiB, and was still growing.
+  expect(read(/limits:\s+memory: (\d+)Mi/)).toBeGreaterThan(1_040);
+});
