@@ -76,7 +76,7 @@ describe('zkw plan', () => {
     const pool = { ...(document['pool'] as Json), serverAddresses: ['a:1', 'b:1'] };
     const missed = await zkwInProcess(['plan', stored('missed', { ...document, pool }), '--check']);
     expect(missed.code).toBe(1);
-    expect(missed.stderr).toMatch(/Servers known by address: 2; the minimum is 15\./);
+    expect(missed.stderr).toMatch(/Listed server addresses: 2; the minimum is 15\./);
   });
 
   it('exits with 1 for an infeasible plan and suggests a fix', async () => {

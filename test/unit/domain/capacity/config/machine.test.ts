@@ -47,12 +47,12 @@ describe.each(SAMPLES)('the files of the %s plan', (name) => {
 
 // The process takes 1.05 heaps and 136 MiB. Of 4 GiB, a node has 2,408 MiB left for the pod.
 it.each([
-  { heap: 1000, container: 1442, pod: 1442, fits: true },
-  { heap: 2000, container: 2492, pod: 2408, fits: true },
-  { heap: 3000, container: 3542, pod: 3286, fits: false },
+  { heap: 1000, container: 1442, pod: 1442, limit: 1442, fits: true },
+  { heap: 2000, container: 2492, pod: 2408, limit: 2408, fits: true },
+  { heap: 3000, container: 3542, pod: 3286, limit: 3406, fits: false },
 ])(
   'requests what a heap of $heap MiB needs on 2 cores and 4 GiB',
-  ({ heap, container, pod, fits }) => {
+  ({ heap, container, pod, limit, fits }) => {
     const files = generateFiles(
       sampleFacts('queue', { cores: 2, memoryBytes: 4 * GIB, heapBytes: heap * MIB }),
     );
@@ -60,7 +60,7 @@ it.each([
     expect(textOf('kubernetes.yml').match(/(?<= (?:memory|cpu): ).*/g)).toEqual([
       `${pod}Mi`,
       '"0.6"',
-      `${pod}Mi`,
+      `${limit}Mi`,
     ]);
     expect(parse(textOf('docker-compose.yml'))).toMatchObject({
       'x-zookeeper': { mem_limit: `${container}m`, cpu_shares: 614 },
