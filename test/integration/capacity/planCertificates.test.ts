@@ -43,6 +43,9 @@ it.each(['zoo', 'kubernetes'] as const)(
       expect(read('quorum.pem')).not.toBe(old);
       expect(new X509Certificate(read('quorum.pem')).verify(publicKey)).toBe(true);
       const server = read('server.pem');
+      expect(new X509Certificate(server).subjectAltName).toContain(
+        target === 'zoo' ? '10.0.0.1' : 'DNS:zookeeper.default.svc.cluster.local',
+      );
       expect(new X509Certificate(server).checkPrivateKey(createPrivateKey(server))).toBe(true);
 
       expect(findFile(files, 'PLAN.md').text).toMatch(

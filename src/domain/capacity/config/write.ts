@@ -237,6 +237,9 @@ function generateFiles(plan: PlanFacts, options: WriteOptions): Result<Generated
       ...securable
         .filter((path) => existing.has(path) && !usesTls(existing.get(path)))
         .map(plaintextNote),
+      ...(tls && targets.has('compose') && plan.input.ensemble.runsOn === 'compose'
+        ? [COMPOSE_WITHOUT_TLS]
+        : []),
     ],
     servers: hasList
       ? servers.map(({ id, line: { host } }) => ({ id, host, isNew: !list.known.has(id) }))
@@ -342,6 +345,11 @@ function errorNotes(file: ConfigFile, existing: ExistingFiles): WriteNote[] {
 }
 
 const MAX_ERROR_NOTES = 5;
+
+const COMPOSE_WITHOUT_TLS: WriteNote = {
+  path: 'docker-compose.yml',
+  text: (shown) => l10n.t('{0} has no TLS. It publishes its ports only on loopback.', shown),
+};
 
 const plaintextNote = (path: string): WriteNote => ({
   path,

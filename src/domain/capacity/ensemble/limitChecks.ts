@@ -85,7 +85,7 @@ export function checkPlanLimits(
       limit: maxChildren(load.childNameBytes, maxBufferBytes),
       input: 'ensemble.maxBufferBytes',
       advice: l10n.t(
-        'Spread them over several parents, or raise jute.maxbuffer on all servers and clients.',
+        'Spread them over several parents (in Pulsar, namespaces), or raise jute.maxbuffer on all servers and clients.',
       ),
     }),
     checkGoal('limit.data', largest, 'B', {

@@ -17,6 +17,7 @@ import { cfgValue } from '../common/zooCfgParse';
 import { maxBufferFlag } from '../common/zooKeys';
 import { composeChangeSteps } from './compose';
 import { BITNAMI_LOG_VOLUME } from './kubernetesClaims';
+import { listPodHosts } from './kubernetesServices';
 import { APPLY, findNamespace, KUBECTL, podChangeSteps, podMembership } from './kubernetesStages';
 import { requiresZones } from './kubernetesStatefulSet';
 import { containerPorts } from './ports';
@@ -205,11 +206,12 @@ export function kubernetesInstructions(
   steps: readonly string[],
 ): string[] {
   const { voters, observers } = facts.computed.shape.shape;
-  const podsOf = (set: string, count: number): string[] =>
-    Array.from({ length: count }, (_, at) => `${set}-${at}.${name}-headless`);
-  const pods = [...podsOf(name, voters), ...podsOf(`${name}-observer`, observers)];
+  const pods = listPodHosts(name, { voters, observers });
   // The names used by clients and peers, plus the names returned by reverse DNS.
-  const hosts = [name, ...pods, ...pods.map((pod) => `${pod}.default.svc.cluster.local`)];
+  const service = ['', '.default', '.default.svc', '.default.svc.cluster.local'].map(
+    (domain) => name + domain,
+  );
+  const hosts = [...service, ...pods, ...pods.map((pod) => `${pod}.default.svc.cluster.local`)];
   const { cores, mebibytes, fits } = containerResources(facts, 'kubernetes');
   return [
     '# Install in Kubernetes',

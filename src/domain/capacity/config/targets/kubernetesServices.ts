@@ -102,3 +102,13 @@ export function networkPolicy(name: string, hasTls: boolean): string[] {
     `        - port: ${METRICS_PORT}`,
   ];
 }
+
+/** Lists the names that the headless Service gives the pods within their namespace, voters first. */
+export function listPodHosts(
+  name: string,
+  { voters, observers }: { readonly voters: number; readonly observers: number },
+): string[] {
+  const podsOf = (set: string, count: number): string[] =>
+    Array.from({ length: count }, (_, at) => `${set}-${at}.${name}-headless`);
+  return [...podsOf(name, voters), ...podsOf(`${name}-observer`, observers)];
+}

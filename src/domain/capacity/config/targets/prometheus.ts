@@ -11,7 +11,7 @@ import { reason, yamlText } from '../common/text';
 import { cfgNumber, cfgValue, parseZooCfg, type ZooCfg } from '../common/zooCfgParse';
 import { METRICS_PORT } from '../common/zooKeys';
 import { type Alert, forJob, formatBound, listAlerts } from './alerts';
-import { matchLabels, objectHeader } from './kubernetesServices';
+import { listPodHosts, matchLabels, objectHeader } from './kubernetesServices';
 import { planLine } from './zooCfg';
 
 const NODE_EXPORTER_PORT = 9100;
@@ -38,25 +38,38 @@ export function prometheusFiles(
     ),
     ...formatAlert(diskAlert(), expressionOf({ ...diskAlert(), query: diskQuery }), name),
   ];
+  const { runsOn } = facts.input.ensemble;
+  const hosts =
+    runsOn === 'kubernetes'
+      ? listPodHosts(name, facts.computed.shape.shape)
+      : servers.map(({ line }) => hostText(line.host));
+  const isInContainers = runsOn === 'kubernetes' || runsOn === 'compose';
   const job = (jobName: string, port: number): string[] => [
     `  - job_name: ${yamlText(jobName)}`,
     `    scrape_interval: ${SCRAPE_INTERVAL}`,
     '    static_configs:',
     '      - targets:',
-    ...[...new Set(servers.map(({ line }) => hostText(line.host)))].map(
-      (host) => `          - ${yamlText(`${host}:${port}`)}`,
-    ),
+    ...[...new Set(hosts)].map((host) => `          - ${yamlText(`${host}:${port}`)}`),
   ];
   const files = [
     file('prometheus-rules.yml', 'a rule file of your own', rules(hostDiskQuery(cfg, name))),
     file('prometheus-scrape.yml', 'prometheus.yml', [
       reason('Add this to prometheus.yml. The ZooKeeper build must include the metrics provider.'),
+      ...(isInContainers
+        ? [reason('These names resolve only in the containers’ own network or namespace.')]
+        : []),
       'rule_files:',
       '  - prometheus-rules.yml',
       'scrape_configs:',
       ...job(name, cfgNumber(cfg, 'metricsProvider.httpPort') ?? METRICS_PORT),
-      `  ${reason('node_exporter, without which the disk alert never fires')}`,
-      ...job(`${name}-node`, NODE_EXPORTER_PORT),
+      ...(isInContainers
+        ? [
+            `  ${reason('The containers have no node_exporter, so the disk alert in these rules never fires.')}`,
+          ]
+        : [
+            `  ${reason('node_exporter, without which the disk alert never fires')}`,
+            ...job(`${name}-node`, NODE_EXPORTER_PORT),
+          ]),
     ]),
   ];
   if (!hasKubernetes) return files;

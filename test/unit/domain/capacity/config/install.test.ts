@@ -131,6 +131,13 @@ describe('a first installation', () => {
     expect(/## Runbook[^]*quorum certificate/.test(text)).toBe(tls);
   });
 
+  it('says that a plan for Compose gets no TLS', () => {
+    const { notes } = generate(sampleFacts('queue', { tls: true, runsOn: 'compose' }), {});
+    expect(notes.map(({ text, path }) => text(path)).join()).toContain(
+      'docker-compose.yml has no TLS',
+    );
+  });
+
   it('gives the quorum its own CA', () => {
     for (const path of ['zoo.cfg', 'kubernetes.yml']) {
       expect(textsOf(true).get(path)).toMatch(/quorum\.trustStore\.location=.*\/quorum-ca\.pem$/m);

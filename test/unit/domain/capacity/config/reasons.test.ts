@@ -84,3 +84,10 @@ it('does not enforce the estimate of a pod’s memory when the heap fills its no
   // With 64 cores in view, a real server with this heap took 976 MiB, and was still growing.
   expect(read(/limits:\s+memory: (\d+)Mi/)).toBeGreaterThan(1_040);
 });
+
+it('scrapes the pods by the names that they have for each other', () => {
+  const files = generateFiles(sampleFacts('queue', { runsOn: 'kubernetes', observers: 1 }));
+  const peers = findFile(files, 'kubernetes.yml').text.match(/[\w.-]+(?=:2888:)/g);
+  const targets = findFile(files, 'prometheus-scrape.yml').text.match(/[\w.-]+(?=:\d{4})/g);
+  expect(targets).toEqual([...new Set(peers)]);
+});

@@ -121,6 +121,8 @@ describe('following advice settles it', { timeout: effort(30_000, 600_000) }, ()
         const document = enter(base, cause);
         const amounts = pattern.exec(readAdvice(document))?.slice(1).map(readAmount);
         if (!amounts) return;
+        // Some generated loads need more cores than a plan can state, or any machine has.
+        if (inputs.includes('ensemble.cores') && Math.max(...amounts) > 1024) return;
         const followed = inputs.reduce((all, path, at) => {
           const amount = amounts[at] ?? NaN;
           return enter(all, { [path]: path === ADDRESSES ? addresses(amount) : amount });
