@@ -43,6 +43,8 @@ it.each(['zoo', 'kubernetes'] as const)(
       expect(read('quorum.pem')).not.toBe(old);
       expect(new X509Certificate(read('quorum.pem')).verify(publicKey)).toBe(true);
       const server = read('server.pem');
+      const addedPod = 'zookeeper-4.zookeeper-headless.default.svc.cluster.local';
+      expect(!!new X509Certificate(server).checkHost(addedPod)).toBe(target === 'kubernetes');
       expect(new X509Certificate(server).subjectAltName).toContain(
         target === 'zoo' ? '10.0.0.1' : 'DNS:zookeeper.default.svc.cluster.local',
       );

@@ -228,9 +228,13 @@ export function kubernetesInstructions(
       : 'Zones are not required, so a majority of the voters may end up in one. To prevent that, enter three or more zones in the plan.',
     '',
     ...(hasTls
-      ? // The wildcard admits the pods that a resize adds.
+      ? // The wildcards admit the pods that a resize adds.
         [
-          ...certificates(hosts, `DNS:*.${name}-headless`),
+          ...certificates([
+            ...hosts,
+            `*.${name}-headless`,
+            `*.${name}-headless.default.svc.cluster.local`,
+          ]),
           'Replace `default` in these names with your namespace. Pods’ addresses change, so `ssl.quorum.clientHostnameVerification=false` admits any incoming peer with a certificate from `quorum-ca`.',
           '',
         ]

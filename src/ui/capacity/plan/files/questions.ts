@@ -109,7 +109,7 @@ export async function askConfigQuestions(
         validate: (typed) =>
           parseHosts(typed)?.length === count
             ? undefined
-            : l10n.t('Enter {0} names or addresses, such as zk1.example.com.', count),
+            : l10n.t('Enter {0} names or addresses without ports, such as zk1.example.com.', count),
       });
       draft.hosts = parseHosts(text) ?? [];
     },
