@@ -15,7 +15,7 @@ import {
   outdatedStoreError,
 } from './pkcs12';
 import { reasonOf } from './tlsErrors';
-import { listDefaultAuthorities } from './trust';
+import { listDefaultAuthorities, withoutRenewed } from './trust';
 
 /** The contents of a connection's TLS files. */
 export interface TlsContext {
@@ -83,7 +83,7 @@ function parseTrustStore(file: TlsFile, passphrase: string | undefined): X509Cer
     throw findPassphraseError(file, passphrase) ?? unusableError(file, cause);
   }
   if (entries.length === 0) throw noCertificateError(file);
-  return entries;
+  return withoutRenewed(entries);
 }
 
 function parseCertificates(content: Buffer, passphrase?: string): X509Certificate[] {

@@ -36,6 +36,20 @@ export const hasNamesakes = (entries: readonly X509Certificate[]): boolean =>
   new Set(entries.map(({ subject }) => subject)).size < entries.length;
 
 /**
+ * Drops each expired CA whose subject a valid one has too. BoringSSL tries only one of them, so it
+ * may report a renewed CA as expired.
+ */
+export function withoutRenewed(entries: readonly X509Certificate[]): X509Certificate[] {
+  const now = Date.now();
+  const hasExpired = ({ validTo }: X509Certificate): boolean => Date.parse(validTo) < now;
+  const valid = entries.filter((entry) => !hasExpired(entry) && Date.parse(entry.validFrom) <= now);
+  const subjects = new Set(valid.map(({ subject }) => subject));
+  return entries.filter(
+    (entry) => !(hasExpired(entry) && isCa(entry) && subjects.has(entry.subject)),
+  );
+}
+
+/**
  * Checks a server's certificate against the entries of a trust store. Returns undefined if it passes.
  * @param verdict the library's error code, if it has rejected the certificate
  */

@@ -102,6 +102,11 @@ async function make(cwd: string): Promise<void> {
     '-infile csr -rfc -outfile expired.pem',
   );
   await pack('expired', await read('expired'));
+  await keytool(
+    '-gencert -keystore root.p12 -alias 1 -startdate -2d -validity 1',
+    '-ext bc:c=ca:true -infile root.csr -rfc -outfile old-root.pem',
+  );
+  await writeFile(join(cwd, 'renewed.pem'), (await read('root')) + (await read('old-root')));
 
   await keytool('-importcert -noprompt -file intermediate.pem -keystore trust.jks -storetype JKS');
   await keytool('-genkeypair -keyalg EC -dname CN=mixed -keystore mixed.p12');

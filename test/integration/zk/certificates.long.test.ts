@@ -58,6 +58,7 @@ const CASES: Record<string, Record<string, Case>> = {
     'the system trusts its authority':
       'getCACertificates' in tls ? {} : { refusal: /authority\. Pass .* --ca/, zkCli: 'connects' },
     'the root is trusted, in a store with a key': { trust: 'mixed.p12', own: 'client.p12' },
+    'the root is trusted before its expired self': { trust: 'renewed.pem' },
     'only the intermediate is trusted': { trust: 'trust.jks' },
     pinned: { trust: 'leaf.pem' },
     'pinned after its sibling': { trust: 'siblings.pem', own: 'client.p12' },
