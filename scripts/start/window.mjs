@@ -44,16 +44,17 @@ export async function startDemoWorkbench(options) {
 }
 
 /**
- * Copies the demo workspace and two sample plans, so that plans written in it don't end up in the repository.
+ * Copies the demo workspace and a second plan, so that plans written in it don't end up in the repository.
  * @param {string} parent
  * @returns {Promise<string>} the folder
  */
 export async function copyWorkspace(parent) {
   const folder = join(parent, 'demo');
   await cp(WORKSPACE, folder, { recursive: true });
-  for (const name of ['search.zkplan.json', 'cache.zkplan.json']) {
-    await cp(join(PLANS, name), join(folder, name));
-  }
+  await cp(join(PLANS, 'cache.zkplan.json'), join(folder, 'cache.zkplan.json'));
+  // After F5, the original's Connect button starts the sandbox. This window has its own servers.
+  const ring = join(folder, 'orders.zkring.json');
+  await writeFile(ring, (await readFile(ring, 'utf8')).replace('"sandbox"', '"sample"'));
   return folder;
 }
 

@@ -74,7 +74,10 @@ describe('ring files', () => {
     expect(choices?.members).toEqual({ servers: ports });
     expect(choices?.keys).toEqual({ pattern: 'test_key_{0..99}' });
     expect(read('orders').problems).toEqual([]);
-    expect(read('orders').choices?.members).toHaveProperty('path', ORDER_PROVIDERS);
+    expect(read('orders').choices?.members).toEqual({
+      connection: 'sandbox',
+      path: ORDER_PROVIDERS,
+    });
   });
 });
 
