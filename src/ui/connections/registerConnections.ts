@@ -79,7 +79,8 @@ export function registerConnections(services: Services): Disposable {
     [Commands.connectionConnect]: async (target) => {
       // A tab restored after a window reload may refer to a sandbox that no longer runs.
       if (getConnectionId(target) === SANDBOX_ID && !connections.find(SANDBOX_ID)) {
-        await vscode.commands.executeCommand(Commands.sandboxStart);
+        // The tour would cover that tab.
+        await vscode.commands.executeCommand(Commands.sandboxStart, 'withoutTour');
         return;
       }
       const profile = await chooser.choose(target, l10n.t('Connect'), 'notOpen');

@@ -23,12 +23,12 @@ export function registerSandbox(services: Services): vscode.Disposable {
     await loaded.start();
   };
   const commands = registerCommands(log, {
-    // The walkthrough's own links pass `fromTour`, because opening it again would lose their step.
+    // The walkthrough's own links pass `withoutTour`, because opening it again would lose their step.
     [Commands.sandboxStart]: async (origin) => {
       const isFirst = !globalState.get(HAS_STARTED);
       await Promise.all([
         // The tour doesn't wait for the sandbox, or it would be too late to take the focus.
-        isFirst && origin !== 'fromTour' && showTour(extensionId),
+        isFirst && origin !== 'withoutTour' && showTour(extensionId),
         isFirst && globalState.update(HAS_STARTED, true),
         start(),
       ]);
