@@ -82,7 +82,7 @@ const ROUTES = {
     { id: 'stock', path: '/api/stock/**', to: 'lb://inventory', timeoutMs: 1500 },
     { id: 'pay', path: '/api/pay/**', to: 'lb://payment-service', timeoutMs: 5000, retries: 0 },
   ],
-  cors: { origins: ['https://shop.example.com'], credentials: true },
+  cors: { origins: ['https://shop.example.com'] },
 };
 
 const FLAGS = {

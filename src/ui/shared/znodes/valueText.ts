@@ -40,13 +40,18 @@ export function formatExcerpt(data: Uint8Array, other?: Uint8Array): string {
 }
 
 /**
- * Like `formatExcerpt`, but returns `•••` if the path or either value suggests a secret. It checks
- * the whole values, because an excerpt may have lost the key or the `@` that marks one.
+ * Whether the path or any of the values suggests a secret. Pass whole values, because an excerpt
+ * may have lost the key or the `@` that marks one.
  */
-export function formatMaskedExcerpt(path: string, data: Uint8Array, other?: Uint8Array): string {
-  const hasSecret = [data, other].some((value) => {
+export function suggestsSecret(path: string, ...values: (Uint8Array | undefined)[]): boolean {
+  const hasSecret = values.some((value) => {
     const text = (value && toLine(value)) ?? '';
     return text.length > MAX_CHECKED_LENGTH || isSecretText(text);
   });
-  return hasSecret || isSecretName(path) ? '•••' : formatExcerpt(data, other);
+  return hasSecret || isSecretName(path);
+}
+
+/** Like `formatExcerpt`, but returns `•••` if the path or either value suggests a secret. */
+export function formatMaskedExcerpt(path: string, data: Uint8Array, other?: Uint8Array): string {
+  return suggestsSecret(path, data, other) ? '•••' : formatExcerpt(data, other);
 }

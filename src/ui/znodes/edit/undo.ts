@@ -39,7 +39,7 @@ import {
   type ChangeServices,
 } from '../../shared/znodes/runChange';
 import { findRunningChange } from '../../shared/znodes/runningChange';
-import { formatMaskedExcerpt } from '../../shared/znodes/valueText';
+import { formatExcerpt, suggestsSecret } from '../../shared/znodes/valueText';
 
 export interface UndoContext extends ChangeServices {
   /** Formats a timestamp for display. */
@@ -94,7 +94,10 @@ export async function undoLastChange(
   // undo.
   const entry = ours.find(({ place }) => !isElsewhere(place)) ?? ours[0];
   if (entry) {
-    return undoChange(entry.id, context, { isQuick: !lastWrite || isPartOf(lastWrite, entry) });
+    // In a series of undos, the latest write belongs to the previous undo.
+    const newest = entries.find(({ isOurs }) => isOurs);
+    const latest = newest?.kind === 'restore' ? newest : entry;
+    return undoChange(entry.id, context, { isQuick: !lastWrite || isPartOf(lastWrite, latest) });
   }
   const message = l10n.t('Nothing to undo in this window.');
   ui.notify({
@@ -172,17 +175,17 @@ function withValues(
   chroot: string,
   { compareWithJournaled }: UndoContext,
 ): ChangeConfirmation {
-  const quote = (data: Uint8Array, other: Uint8Array | undefined): string =>
-    before.acl && isPublicAcl(before.acl)
-      ? formatMaskedExcerpt(chroot + before.path, data, other)
-      : '•••';
+  const isShown =
+    before.acl &&
+    isPublicAcl(before.acl) &&
+    !suggestsSecret(chroot + before.path, before.data, written?.data);
+  const quotes = [
+    ...(written?.data ? [l10n.t('Now: {0}', formatExcerpt(written.data, before.data))] : []),
+    l10n.t('Before: {0}', formatExcerpt(before.data, written?.data)),
+  ];
   return {
     ...question,
-    details: [
-      ...question.details,
-      ...(written?.data ? [l10n.t('Now: {0}', quote(written.data, before.data))] : []),
-      l10n.t('Before: {0}', quote(before.data, written?.data)),
-    ],
+    details: [...question.details, ...(isShown ? quotes : [])],
     alternative: {
       label: l10n.t('Compare'),
       run: () => compareWithJournaled(connectionId, before),

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { silentLogger } from '../../../../../src/base/logger';
 import type { ZPath } from '../../../../../src/domain/znodes/path';
+import { configs } from '../../../../../src/sandbox/sample/data/configs';
 import { planDelete } from '../../../../../src/services/znodes/changes/plans/deletePlan';
 import { scan } from '../../../../../src/services/znodes/changes/scan';
 import { CreatedModes, type BeforeImage } from '../../../../../src/services/znodes/undo/journal';
@@ -454,7 +455,17 @@ describe('the delete command', () => {
     const both = as({ press: 'Compare' });
     for (const text of texts) await journaledSave(client, both.undo, path('/leaf'), text);
     await expect(undoNewest(both)).rejects.toBeInstanceOf(Canceled);
-    expect(user.asked.at(-1)).toContain('Now: •••\nBefore: •••');
+    expect(user.asked.at(-1)).toMatch(/\nChanged: .*\nYou can undo this/);
+  });
+
+  it('previews an edit of the sample config that the walkthrough opens', async () => {
+    const both = as({ press: 'Compare' });
+    const routes = String(configs().find((node) => node.path.endsWith('/routes.json'))?.data);
+    for (const text of [routes, routes.replace('3000', '4500')]) {
+      await journaledSave(client, both.undo, path('/leaf'), text);
+    }
+    await expect(undoNewest(both)).rejects.toBeInstanceOf(Canceled);
+    expect(user.asked.at(-1)).toMatch(/Now: .*4500.*\nBefore: .*3000/);
   });
 
   it('previews the value to restore when a znode was saved twice', async () => {

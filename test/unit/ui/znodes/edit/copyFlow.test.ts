@@ -15,11 +15,11 @@ import {
 } from '../../../../../src/ui/znodes/edit/copy';
 import { moveDropped } from '../../../../../src/ui/znodes/edit/drop';
 import { warnAboutInterruptedMove } from '../../../../../src/ui/znodes/edit/interruptedMoves';
-import { undoChange } from '../../../../../src/ui/znodes/edit/undo';
+import { undoChange, undoLastChange } from '../../../../../src/ui/znodes/edit/undo';
 import { ZnodeClipboard } from '../../../../../src/ui/znodes/edit/znodeClipboard';
 import type { ZkClient } from '../../../../../src/zk/api/client';
 import { ZkError } from '../../../../../src/zk/api/errors';
-import { Writer } from '../../../../../src/zk/api/writer';
+import { Writer, type WriteEntry } from '../../../../../src/zk/api/writer';
 import type { Session } from '../../../../../src/zk/sessions';
 import { EditClient } from '../../../../fakes/editClient';
 import { journaledSave } from '../../../../fakes/journaledSave';
@@ -255,6 +255,7 @@ describe('the rename, move and copy commands', () => {
   describe('the clipboard', () => {
     let text: string;
     let clipboard: ZnodeClipboard;
+    let context: CopyContext;
     const at = (where: string, connectionId = 'dev') => ({ connectionId, path: path(where) });
 
     beforeEach(() => {
@@ -263,7 +264,16 @@ describe('the rename, move and copy commands', () => {
         readText: () => Promise.resolve(text),
         writeText: (written: string) => Promise.resolve(void (text = written)),
       };
-      clipboard = new ZnodeClipboard(system, createContext(user));
+      // Changes within the same millisecond have no defined order.
+      let clock = Date.now();
+      const undo = new UndoFiles({
+        folder,
+        isEnabled: () => true,
+        log: silentLogger,
+        now: () => ++clock,
+      });
+      context = { ...createContext(user), undo };
+      clipboard = new ZnodeClipboard(system, context);
     });
 
     it('copies each selected subtree once, without asking', async () => {
@@ -308,6 +318,38 @@ describe('the rename, move and copy commands', () => {
       await clipboard.paste(at('/app'));
       expect(followed).toEqual(['/leaf', '/app/leaf']);
       await expect(clipboard.paste(at('/'))).rejects.toThrow(/Nothing to paste/);
+    });
+
+    /** Cuts and pastes three znodes, and returns what Ctrl+Z runs. */
+    async function moveThree(): Promise<() => Promise<void>> {
+      let lastWrite: WriteEntry | undefined;
+      context.sessions.get('dev')?.writer.onDidWrite((write) => (lastWrite = write));
+      await clipboard.put('move', [at('/app/a'), at('/app/b/c'), at('/leaf')]);
+      await client.create(path('/to'), Buffer.alloc(0));
+      await clipboard.paste(at('/to'));
+      expect(client.paths()).toEqual(expect.arrayContaining(['/to/a', '/to/c', '/to/leaf']));
+      const undoContext = {
+        ...context,
+        describeTime: String,
+        compareWithJournaled: () => Promise.resolve(),
+      };
+      return () => undoLastChange(undoContext, undefined, lastWrite);
+    }
+
+    it('undoes the paste of three cut znodes without a question', async () => {
+      const before = client.paths();
+      const undo = await moveThree();
+      for (let count = 0; count < 3; count++) await undo();
+      // The scripted user has no answers, so a question would have thrown.
+      expect(client.paths()).toEqual([...before, '/to']);
+    });
+
+    it('asks if an unjournaled write came between two undos', async () => {
+      const undo = await moveThree();
+      await undo();
+      await context.sessions.get('dev')?.writer.setData(path('/app'), Buffer.from('new'), 0);
+      vi.spyOn(user, 'confirm').mockResolvedValue(false);
+      await expect(undo()).rejects.toBeInstanceOf(Canceled);
     });
 
     it('refuses a paste below the source, or after other text was copied', async () => {
