@@ -529,7 +529,7 @@ describe('saving znodes', () => {
     const first = await open('/live1', 'live');
     await type(first, 'one');
     const [asked = ''] = await answerDialogs([undefined], () => first.save());
-    assert.match(asked, /^Save to Live \(production\)\?\n\/live1\n/);
+    assert.match(asked, /^Save to Live \(production\)\?\n\/live1\naaaa → one\n/);
     assert.equal(first.isDirty, true);
     assert.equal(await serverText('/live1'), 'aaaa');
     await answerDialogs(['Save'], () => first.save());

@@ -77,7 +77,7 @@ export const production = (scene: () => Scene, twin: () => Scene) =>
       await workbench.type('2', 'Control+End');
       await page.keyboard.press('Control+S');
       expect(await workbench.quickInput.confirm()).toMatch(
-        /Save to Prod \(production\)\?.*\/shop\/first/,
+        /Save to Prod \(production\)\?.*\/shop\/first.*1 → 12/,
       );
       const valueOf = async () => (await scene().kazoo.get('/shop/first')).data.toString();
       await expect.poll(valueOf).toBe('12');

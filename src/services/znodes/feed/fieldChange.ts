@@ -1,6 +1,7 @@
 import * as l10n from '../../../base/l10n';
 import { formatCount } from '../../../domain/common/numbers';
 import { decodeUtf8, encodeUtf8 } from '../../../domain/common/textCoding';
+import { isPublicAcl, type AclEntry } from '../../../domain/znodes/acl';
 import { displayName } from '../../../domain/znodes/displayName';
 import { guessLanguage } from '../../../domain/znodes/language';
 import { baseName, type ZPath } from '../../../domain/znodes/path';
@@ -19,6 +20,22 @@ const MAX_CHECKED_LENGTH = 200;
 
 /** By new value. A busy view describes the same changes every second. */
 const described = new WeakMap<Uint8Array, { before: Uint8Array; text: string | undefined }>();
+
+/**
+ * Formats a change as `30 → 45` or `size: 30 → 45`, if the values are readable by anyone and not secret.
+ * @param path includes the chroot, which may be the only part that suggests a secret
+ */
+export function formatTransition(
+  path: string,
+  acl: readonly AclEntry[] | undefined,
+  ...values: [before: Uint8Array | undefined, after: Uint8Array | undefined]
+): string | undefined {
+  if (!acl || !isPublicAcl(acl) || isSecretName(path)) return undefined;
+  const field = describeFieldChange(path, ...values);
+  if (field) return field;
+  const texts = values.map((data) => data && formatShortValue(data));
+  return texts.includes(undefined) ? undefined : texts.join(' → ');
+}
 
 /**
  * Names the first field that differs between two values, escaped for display, as in

@@ -22,6 +22,12 @@ export interface CurrentValue {
   readonly stat: ZnodeStat;
 }
 
+/** The value that a save replaces and the one that it writes, as bytes or as an editor's text. */
+export interface ValueEdit {
+  readonly before: Uint8Array | string | undefined;
+  readonly after: Uint8Array | string | undefined;
+}
+
 /** The result of a save. Only `written` and `same` leave the document clean. */
 export type SaveOutcome =
   | { readonly kind: 'written' | 'same'; readonly base: BaseVersion }
@@ -36,7 +42,7 @@ export interface SaveContext extends ChangeServices {
   /** Offers to sign in after a permission error. Returns true if the user did. */
   readonly signIn: (session: Session, path: ZPath, refusal: ZkError) => Promise<boolean>;
   /** Confirms a write to a production connection, if required. */
-  readonly agrees: (address: SessionPath) => Promise<boolean>;
+  readonly agrees: (address: SessionPath, edit?: ValueEdit) => Promise<boolean>;
   /** The znode's ACL when its document last read it; undefined if this window never has. */
   readonly lastAcl: (address: SessionPath) => Promise<readonly AclEntry[] | undefined>;
 }
@@ -114,7 +120,7 @@ export async function saveZnode(
         action: l10n.t('Save'),
         details: [],
         isAgreed: async () => {
-          isAsked ||= await context.agrees(address);
+          isAsked ||= await context.agrees(address, { before: present.data, after: data });
           if (!isAsked) throw new Canceled();
           return true;
         },

@@ -1,12 +1,10 @@
 import * as l10n from '../../../base/l10n';
 import { formatCount } from '../../../domain/common/numbers';
-import { isPublicAcl, type AclEntry } from '../../../domain/znodes/acl';
 import { displayName, displayPath } from '../../../domain/znodes/displayName';
 import { formatSessionId, formatZxid } from '../../../domain/znodes/format';
 import { baseName, ROOT, type ZPath } from '../../../domain/znodes/path';
 import { parseUrlName } from '../../../domain/znodes/urlName';
-import { isSecretName, maskUrlNames } from '../../../domain/znodes/values/secrets';
-import { formatShortValue } from '../../../domain/znodes/values/shortValue';
+import { maskUrlNames } from '../../../domain/znodes/values/secrets';
 import {
   findPastAddress,
   type PastChange,
@@ -15,7 +13,7 @@ import {
 import { countZnodes } from '../../../services/znodes/changes/changeText';
 import { describeChange } from '../../../services/znodes/changes/plans/undoText';
 import { isFeedMark, type FeedGap } from '../../../services/znodes/feed/feedEvent';
-import { describeFieldChange } from '../../../services/znodes/feed/fieldChange';
+import { formatTransition } from '../../../services/znodes/feed/fieldChange';
 import { rebasePath } from '../../../services/znodes/subtree/copyPaths';
 import { matchPlace, type ChangeKind, type UndoStore } from '../../../services/znodes/undo/journal';
 import type { HistoryRow, JournalRow, SeenRow } from './historyRows';
@@ -243,22 +241,6 @@ interface RowValues {
 
 /** Each row costs a file, so only the newest ones get their values. */
 const MAX_ROWS_READ = 30;
-
-/**
- * Formats a change as `30 → 45` or `size: 30 → 45`, if the values are readable by anyone and not secret.
- * @param path includes the chroot, which may be the only part that suggests a secret
- */
-function formatTransition(
-  path: string,
-  acl: readonly AclEntry[] | undefined,
-  ...values: [before: Uint8Array | undefined, after: Uint8Array | undefined]
-): string | undefined {
-  if (!acl || !isPublicAcl(acl) || isSecretName(path)) return undefined;
-  const field = describeFieldChange(path, ...values);
-  if (field) return field;
-  const texts = values.map((data) => data && formatShortValue(data));
-  return texts.includes(undefined) ? undefined : texts.join(' → ');
-}
 
 /** Reads the values of the journal's rows, once for each row. */
 export class RowValueReader {

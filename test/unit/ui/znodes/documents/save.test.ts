@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { AclEntry } from '../../../../../src/domain/znodes/acl';
 import { CreatedModes } from '../../../../../src/services/znodes/undo/journal';
 import { baseOf } from '../../../../../src/ui/znodes/documents/baseVersions';
 import { ProductionSaves } from '../../../../../src/ui/znodes/documents/productionSaves';
@@ -15,14 +16,20 @@ const race = useSandbox();
 const valueOf = async (at: string) => text((await race.ours.client.getData(path(at))).data);
 
 /** Opens a document. Its `save` fails on any prompt but those that `answers` fit. */
-async function open(at: string, answers: Answer[], profile = {}) {
+async function open(
+  at: string,
+  answers: Answer[],
+  profile = {},
+  lastAcl?: Promise<readonly AclEntry[]>,
+) {
   const { client, writer, undo } = race.ours;
   const options = { connectString: 'dev:2181' };
   const session = { id: 'dev', client, writer, options } as unknown as Session;
   const ui = new ScriptedUser(...answers);
   const connections = { find: () => ({ name: 'Dev', keepUndo: true, ...profile }) };
   const memento = { get: () => undefined, update: () => Promise.resolve() };
-  const production = new ProductionSaves(memento, ui, connections);
+  const { acl } = await client.getAcl(path(at));
+  const production = new ProductionSaves(memento, ui, connections, async () => lastAcl ?? acl);
   const context: SaveContext = {
     ui,
     undo,
@@ -32,7 +39,7 @@ async function open(at: string, answers: Answer[], profile = {}) {
     withProgress: (_title, task) => task(new AbortController().signal, () => undefined),
     perSecond: () => undefined,
     nameOf: () => 'Dev',
-    agrees: (address) => production.confirm(address),
+    agrees: (address, edit) => production.confirm(address, edit),
     signIn: () => Promise.resolve(false),
     lastAcl: () => Promise.resolve(undefined),
   };
@@ -62,6 +69,30 @@ describe('a save', () => {
     });
     expect([await save('1'), await valueOf('/a')]).toEqual(['canceled', 'old']);
     expect([await save('2'), await save('3')]).toEqual(['written', 'written']);
+  });
+
+  it.each([
+    ['/a', '6', '45', '6 → 45\n'],
+    ['/a', '{"timeout":6,"password":"x"}', '{"timeout":45,"password":"x"}', 'timeout: 6 → 45\n'],
+    ['/a', '{"password":"old"}', '{"password":"new"}', 'password changed\n'],
+    ['/a', 'me:hunter2', 'none', ''],
+    ['/password', '6', '45', ''],
+  ])('shows the change on production, without secrets: %s, %s', async (at, before, after, row) => {
+    await race.ours.client.create(path(at), bytes(before));
+    const { ui, save } = await open(at, [{ press: 'Save' }], { production: true });
+    await save(after);
+    expect(ui.asked[0]).toContain(`${at}\n${row}\nYou are asked once`);
+  });
+
+  it.each([
+    ['restricted', undefined],
+    ['still being read', new Promise<never>(() => undefined)],
+  ])('asks without the values if the ACL is %s', async (_, lastAcl) => {
+    await race.ours.create('/a=6');
+    if (!lastAcl) await race.setAcl('/a', 'ip:127.0.0.1:cdrwa');
+    const { ui, save } = await open('/a', [{ press: 'Save' }], { production: true }, lastAcl);
+    await save('45');
+    expect(ui.asked[0]).toContain('/a\n\nYou are asked once');
   });
 
   it('shows one dialog for a hazard on production, and needs the name for data loss', async () => {
