@@ -93,9 +93,10 @@ async function importTree(file: string, top: ZPath, context: ImportContext): Pro
     isWhole,
     limit: UNLIMITED,
     onUnreadable: (path) => unreadable.set(path, 'noPermission'),
-    onUncompared: (below) => {
+    onUncompared: (below, exists) => {
       const path = rebasePath(below, ROOT, top);
-      if (!unreadable.has(path) && !values['keep-existing']) unreadable.set(path, 'unknown');
+      const isKept = exists && values['keep-existing'];
+      if (!unreadable.has(path) && !isKept) unreadable.set(path, 'unknown');
     },
     onZnode: () => progress.add(1),
   });

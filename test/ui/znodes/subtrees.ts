@@ -376,27 +376,47 @@ export const subtrees = (scene: () => Scene) =>
       },
     );
 
-    longIt('offers to import a plain folder as a new child', async () => {
+    longIt('imports a plain folder as a new child, and then uploads its edits', async () => {
       const { quickInput } = workbench;
-      const folder = join(workbench.workspace, 'products');
-      await mkdir(folder);
-      await writeFile(join(folder, 'solrconfig.xml'), '<config/>');
-      await workbench.contextMenu(
-        await tree.rowByPath('Local', 'app'),
-        'Import and Export',
-        'Import…',
-      );
-      await quickInput.chooseFile(folder); // Enter only navigates into the folder
-      await quickInput.option('solrconfig.xml').waitFor();
-      await quickInput.widget.getByRole('button', { name: 'Import' }).click();
-      await quickInput.pick('As a New Child');
       const changes = workbench.pane('Changes');
+      const importFolder = async (name: string, files: Record<string, string>, place: string) => {
+        const folder = join(workbench.workspace, name);
+        await mkdir(folder);
+        for (const [file, text] of Object.entries(files)) await writeFile(join(folder, file), text);
+        await workbench.contextMenu(
+          await tree.rowByPath('Local', 'app'),
+          'Import and Export',
+          'Import…',
+        );
+        await quickInput.chooseFile(folder); // Enter only navigates into the folder
+        await quickInput.option('solrconfig.xml').waitFor();
+        await quickInput.widget.getByRole('button', { name: 'Import' }).click();
+        await expect.poll(() => quickInput.active()).toContain(place);
+        await quickInput.accept();
+      };
+      const config = { 'solrconfig.xml': '<config/>', '.DS_Store': '' };
+      await importFolder('products', config, 'As a New Child');
       await changes.row('/app/products/solrconfig.xml').waitFor();
       await changes.titleAction(WRITE);
-      await workbench.quickInput.confirm();
-      const imported = () => value('/app/products/solrconfig.xml').catch(() => '');
-      await expect.poll(imported).toBe('<config/>');
+      await quickInput.confirm();
+      const first = await workbench.notifications.find('Wrote 2 znodes');
+      expect(await first.textContent()).not.toMatch(/unchecked|Skipped/);
+      expect(await value('/app/products/solrconfig.xml')).toBe('<config/>');
       await closeComparison();
+
+      const before = await value('/app/db');
+      // The deletions stay unchecked: every child except db, plus the one below products.
+      const others = (await kazoo.children('/app')).length;
+      await importFolder('edited', { ...config, db: 'edited' }, 'Into This Znode');
+      await changes.row('/app/db').waitFor();
+      expect((await rows('Changes')).join()).not.toContain('.DS_Store');
+      await changes.titleAction(WRITE);
+      await quickInput.confirm();
+      await workbench.notifications.find(`Changes left unchecked: ${others}.`);
+      expect(await value('/app/db')).toBe('edited');
+      await closeComparison();
+      await kazoo.set('/app/db', before);
+      await kazoo.delete('/app/solrconfig.xml');
       await kazoo.delete('/app/products', { recursive: true });
     });
 

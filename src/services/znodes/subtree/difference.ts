@@ -4,7 +4,7 @@ import type { AclEntry } from '../../../domain/znodes/acl';
 import { sameAcl } from '../../../domain/znodes/aclText';
 import { summarizePaths } from '../../../domain/znodes/displayName';
 import { compareInTree } from '../../../domain/znodes/names';
-import { isWithin, type ZPath } from '../../../domain/znodes/path';
+import { isWithin, ROOT, type ZPath } from '../../../domain/znodes/path';
 import type { ZnodeStat } from '../../../domain/znodes/stat';
 import { isMasked } from '../../../zk/api/permission';
 import { isSameData } from '../../../zk/wire/nullData';
@@ -34,6 +34,11 @@ export interface TreeZnode {
   readonly stat: ZnodeStat | undefined;
   /** Its children are unknown: the source may have more below it than it yields. */
   readonly isClosed?: boolean;
+  /**
+   * Why its file is skipped on purpose: it is hidden, or special, such as a link or a pipe. Nothing at
+   * or below its path is a difference, so the znodes there are neither written nor deleted.
+   */
+  readonly ignored?: 'hidden' | 'special';
   /**
    * The number that the source would give its next sequential child; on ClickHouse Keeper, an upper
    * bound. Our exports record it only if it exceeds the number of children.
@@ -72,18 +77,19 @@ const iterate = (side: Side): AsyncIterator<TreeZnode> | Iterator<TreeZnode> =>
  * Yields the differences between two subtrees. Both must be in tree order (`compareInTree`), and
  * are streamed side by side without buffering. An ephemeral znode counts only if the other side has
  * a persistent znode at its path. Values and ACLs that are unknown on one side are not compared.
- * @param onUncompared called for each znode that both sides have, but one could not read. After
- * that, a lack of differences doesn't mean that the subtrees are equal
+ * @param onUncompared called for each znode that both sides have, but one could not read, and for
+ * each special file. After that, a lack of differences doesn't mean that the subtrees are equal
  */
 export async function* differences(
   left: Side,
   right: Side,
-  onUncompared?: (path: ZPath) => void,
+  onUncompared?: (path: ZPath, isOnBothSides: boolean) => void,
 ): AsyncGenerator<Difference> {
   const lefts = iterate(left);
   const rights = iterate(right);
   let closedLeft: ZPath | undefined;
   let closedRight: ZPath | undefined;
+  let ignoredPath: ZPath | undefined;
   try {
     let [a, b] = await Promise.all([lefts.next(), rights.next()]);
     while (!a.done || !b.done) {
@@ -92,9 +98,13 @@ export async function* differences(
       const rightZnode = order < 0 || b.done ? undefined : b.value;
       closedLeft = outermostClosed(closedLeft, leftZnode);
       closedRight = outermostClosed(closedRight, rightZnode);
-      if (leftZnode && rightZnode && (isUnreadable(leftZnode) || isUnreadable(rightZnode)))
-        onUncompared?.(leftZnode.path);
-      const found = compareZnodes(leftZnode, rightZnode);
+      const path = (leftZnode ?? rightZnode)?.path ?? ROOT;
+      let found: Difference | undefined;
+      if (ignoredPath === undefined || !isWithin(path, ignoredPath)) {
+        if (isUncompared(leftZnode, rightZnode)) onUncompared?.(path, order === 0);
+        if (leftZnode?.ignored || rightZnode?.ignored) ignoredPath = path;
+        else found = compareZnodes(leftZnode, rightZnode);
+      }
       // Files may omit parents. A znode with a descendant on the other side exists there too.
       const next = order < 0 ? b : a;
       const isParent = order !== 0 && !next.done && found && isWithin(next.value.path, found.path);
@@ -108,6 +118,13 @@ export async function* differences(
   } finally {
     await Promise.all([lefts.return?.(), rights.return?.()]);
   }
+}
+
+/** Hidden files belong to other tools, but a link may stand for a value that the user expects. */
+function isUncompared(left: TreeZnode | undefined, right: TreeZnode | undefined): boolean {
+  const ignored = left?.ignored ?? right?.ignored;
+  if (ignored) return ignored === 'special';
+  return !!left && !!right && (isUnreadable(left) || isUnreadable(right));
 }
 
 const isUnreadable = ({ isClosed, data, isEphemeral }: TreeZnode): boolean =>

@@ -61,6 +61,8 @@ export interface SavedTree {
   readonly znodes: () => AsyncIterable<TreeZnode>;
   /** For a configuration file, its znodes, which `followKeyLayout` may move. */
   readonly keys?: readonly TreeZnode[];
+  /** For a folder, the names of the znodes directly below its top, without the skipped ones. */
+  readonly childNames?: readonly string[];
   /** Znodes to delete. Only zkui files specify these. */
   readonly deletes: readonly ZPath[];
   /**

@@ -10,7 +10,14 @@ import { bytes as formatBytes } from '../../../domain/common/numbers';
 import { isPublicAcl, type AclEntry } from '../../../domain/znodes/acl';
 import { MAX_MAX_BUFFER } from '../../../domain/znodes/maxBuffer';
 import { sortNames } from '../../../domain/znodes/names';
-import { baseName, childPath, parsePath, ROOT, type ZPath } from '../../../domain/znodes/path';
+import {
+  baseName,
+  childPath,
+  parentPath,
+  parsePath,
+  ROOT,
+  type ZPath,
+} from '../../../domain/znodes/path';
 import { validateZnodeName } from '../../../domain/znodes/pathProblemText';
 import { readFileUpTo } from '../../../zk/transport/limitedInput';
 import { NULL_DATA } from '../../../zk/wire/nullData';
@@ -21,7 +28,6 @@ import { checksumPaths, MANIFEST_FILE, parseManifest, type ManifestEntry } from 
 import { unsupportedFormat } from './foreignFiles';
 import { changedError } from './sourceFile';
 
-const VERSION_CONTROL = new Set(['.git', '.hg', '.svn', '.bzr', '.jj']);
 const BURRY_MARKER = '.burrymeta';
 /** A file may have been replaced by a link or a pipe since it was listed. Windows lacks both flags. */
 const READ_FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
@@ -83,6 +89,7 @@ export async function openFolder(folder: string) {
   }
   return {
     znodes,
+    childNames: paths.filter((path) => parentPath(path) === ROOT).map(baseName),
     origin: outer?.origin,
     isComplete,
     isEmpty: !isComplete && !listed.some(hasContent),
@@ -213,7 +220,9 @@ async function listFolder(
     const at = childPath(path, name);
     const inner = childContext(context, name);
     if (entry && (isHidden(entry) || !(entry.isDirectory() || entry.isFile()))) {
-      listed.push({ znode: skippedZnode(at) });
+      listed.push({
+        znode: { ...skippedZnode(at), ignored: isHidden(entry) ? 'hidden' : 'special' },
+      });
     } else if (entry?.isFile()) {
       // The file may stand in for a skipped znode, or for a folder that had skipped children.
       const isClosed = inner?.metadata?.hasSkipped === true;
@@ -235,9 +244,7 @@ function findChildren(
   const children = new Map<string, Dirent | undefined>();
   const toName = createNameMapper(context);
   for (const entry of entries) {
-    if (isDataFile(entry) || VERSION_CONTROL.has(entry.name)) continue;
-    // An export escapes leading dots, so its hidden files belong to other tools.
-    if (context && isHidden(entry)) continue;
+    if (isDataFile(entry) || isHidden(entry)) continue;
     const name = toName(entry.name);
     const path = parsePath(`/${name}`);
     if (path === undefined || baseName(path) !== name) {
@@ -258,6 +265,12 @@ function findChildren(
   }
   for (const [name, { hasSkipped }] of context?.metadata?.children ?? []) {
     if (hasSkipped && !children.has(name)) children.set(name, undefined);
+  }
+  // A hidden file is listed only so that its znode isn't deleted. An export escapes leading dots, so
+  // another file may already stand for that znode.
+  for (const entry of entries.filter(isHidden)) {
+    const { name } = entry;
+    if (!children.has(name) && parsePath(`/${name}`) !== undefined) children.set(name, entry);
   }
   return children;
 }

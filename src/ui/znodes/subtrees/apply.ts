@@ -1,6 +1,7 @@
 import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import { sentences } from '../../../domain/common/joinText';
+import { formatCount } from '../../../domain/common/numbers';
 import { OPEN_ACL } from '../../../domain/znodes/acl';
 import { sameAcl } from '../../../domain/znodes/aclText';
 import { displayName } from '../../../domain/znodes/displayName';
@@ -28,6 +29,8 @@ interface ApplyOptions
   readonly kind: Comparison['kind'] | 'replace';
   /** Extra lines for the confirmation. */
   readonly warnings?: readonly string[];
+  /** The number of changes that the user left unchecked, for the result. */
+  readonly unchecked?: number;
 }
 
 /**
@@ -38,7 +41,7 @@ export async function applyDifferences(
   differences: readonly Difference[],
   { connectionId, path: top }: ZnodeLocation,
   services: ChangeServices,
-  { kind, isSourceComplete, isRoutine = false, warnings = [] }: ApplyOptions,
+  { kind, isSourceComplete, isRoutine = false, warnings = [], unchecked = 0 }: ApplyOptions,
 ): Promise<ApplyOutcome> {
   const flow = new ChangeFlow(connectionId, services);
   if (differences.length === 0) throw new UserError(l10n.t('Select the changes to apply first.'));
@@ -81,6 +84,7 @@ export async function applyDifferences(
         ? [l10n.t('Deleted {0} from {1}.', countZnodes(outcome.deleted), name)]
         : []),
       ...describeRefusals(outcome.refused).map((reason) => l10n.t('Skipped {0}', reason)),
+      ...(unchecked > 0 ? [l10n.t('Changes left unchecked: {0}.', formatCount(unchecked))] : []),
     ),
   });
   return outcome;

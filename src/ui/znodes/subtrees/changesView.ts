@@ -137,15 +137,18 @@ export class ChangesView extends DisposableOwner implements vscode.TreeDataProvi
   async writeRow(row: ChangeNode | undefined): Promise<void> {
     // VS Code passes no row if the view was refreshed during the click.
     if (row?.kind !== 'difference') throw new UserError(l10n.t('The list has changed. Try again.'));
-    await this.write(new Set([row.path]));
+    await this.write(row.path);
   }
 
-  /** Writes the differences at these paths to the target, after a confirmation. */
-  async write(paths: ReadonlySet<ZPath> = this.checked): Promise<void> {
-    const { comparison } = this;
+  /** Writes the checked differences, or the one at `only`, to the target, after a confirmation. */
+  async write(only?: ZPath): Promise<void> {
+    const { comparison, differences } = this;
     if (!comparison) throw new UserError(l10n.t('Compare two subtrees first.'));
-    const chosen = this.differences.filter(({ path }) => paths.has(path));
-    await applyDifferences(chosen, comparison.target.place, this.services, comparison);
+    const chosen = differences.filter(({ path }) =>
+      only ? path === only : this.checked.has(path),
+    );
+    const options = { ...comparison, unchecked: only ? 0 : differences.length - chosen.length };
+    await applyDifferences(chosen, comparison.target.place, this.services, options);
     // Don't touch a comparison that was opened in the meantime.
     if (this.comparison === comparison) await this.refresh();
   }

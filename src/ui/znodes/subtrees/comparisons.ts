@@ -1,4 +1,3 @@
-import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import * as vscode from 'vscode';
 import * as l10n from '../../../base/l10n';
@@ -20,6 +19,7 @@ import {
 import { changedError } from '../../../services/znodes/subtree/sourceFile';
 import type { ZkReader } from '../../../zk/api/client';
 import { chrootOf } from '../../../zk/api/connectString';
+import { readPresence } from '../../../zk/api/presence';
 import { RateLimiter } from '../../../zk/api/rateLimiter';
 import type { Session } from '../../../zk/sessions';
 import { toLocalPath } from '../../shared/host/fileUri';
@@ -29,6 +29,9 @@ import type { ZnodeLocation } from '../../shared/znodes/znodeLocation';
 import { requireSession, type ZnodeContext } from '../../shared/znodes/znodeSelection';
 import type { ChangesViewServices } from './changesView';
 import { LIMIT, type Comparison, type Side } from './comparison';
+
+/** How many of a folder's files are looked up, to tell whether it was imported before. */
+const SAMPLED_NAMES = 20;
 
 /** Prompts for a file or folder, and compares it with the selected subtree. */
 export async function importInto(
@@ -50,11 +53,11 @@ export async function importInto(
   const file = toLocalPath(chosen);
   const name = basename(file);
   const tree = await (offersPlaces ? openOrOfferValue(file, services) : openTree(file));
-  const { isComplete = false, mayBeTruncated = true, origin } = tree ?? {};
-  const isPlain =
-    !tree || (!isComplete && origin === undefined && (await stat(file)).isDirectory());
+  const { isComplete = false, mayBeTruncated = true, origin, childNames } = tree ?? {};
+  const isPlain = !tree || (!isComplete && origin === undefined && childNames !== undefined);
   let top = selected.path;
-  if (offersPlaces && isPlain) top = await askForTop(title, top, name, services);
+  if (offersPlaces && isPlain)
+    top = await askForTop(title, selected, { name, childNames }, services);
   else if (offersPlaces && origin !== undefined)
     top = await offerOrigin(title, top, origin, services);
   return {
@@ -63,7 +66,7 @@ export async function importInto(
     source: { name },
     target: sideOf({ session, path: top }, services),
     isSourceComplete: !mayBeTruncated,
-    checked: tree ? ['create'] : ['create', 'update'],
+    checked: isPlain ? ['create', 'update'] : ['create'],
     compare: async (signal, _, onUncompared) => {
       // Opened again each time, so that a refresh sees edits.
       const saved = await (tree ? openTree(file) : openAsValue(file, session.client.maxBuffer));
@@ -124,15 +127,26 @@ async function offerOrigin(
   });
 }
 
-/** A plain file or folder, such as a Solr config set, is often meant to become a new child znode. */
+/**
+ * A plain file or folder, such as a Solr config set, is often meant to become a new child znode,
+ * unless the selected znode has its name or its files already.
+ */
 async function askForTop(
   title: string,
-  parent: ZPath,
-  name: string,
+  selected: SubtreeRoot,
+  { name, childNames = [] }: { name: string; childNames: readonly string[] | undefined },
   { ui }: ChangesViewServices,
 ): Promise<ZPath> {
+  const parent = selected.path;
   const child = parsePath(childPath(parent, name));
   if (child === undefined) return parent;
+  let isUpdate = baseName(parent) === name;
+  if (!isUpdate && childNames.length > 0) {
+    const message = l10n.t('Reading {0}', displayName(parent));
+    isUpdate = await ui.progress({ title, message }, () =>
+      hasMatchingChildren(selected, childNames),
+    );
+  }
   return ui.pick({
     title,
     placeholder: l10n.t('Where should it go?'),
@@ -140,8 +154,21 @@ async function askForTop(
       { label: l10n.t('As a New Child'), description: displayName(child, 60), value: child },
       { label: l10n.t('Into This Znode'), description: displayName(parent, 60), value: parent },
     ],
-    active: baseName(parent) === name ? parent : child,
+    active: isUpdate ? parent : child,
   });
+}
+
+/** Whether at least half of the names exist below a znode, which may have too many children to list. */
+async function hasMatchingChildren(
+  { session, path }: SubtreeRoot,
+  names: readonly string[],
+): Promise<boolean> {
+  const found = await Promise.all(
+    names
+      .slice(0, SAMPLED_NAMES)
+      .map((name) => readPresence(session.client, childPath(path, name))),
+  );
+  return found.filter(Boolean).length >= found.length / 2;
 }
 
 /** Compares a subtree with `other`, or else asks for a connection and path, a file or a folder. */

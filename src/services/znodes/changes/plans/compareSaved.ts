@@ -27,7 +27,7 @@ export interface CompareSavedOptions {
   /** Called with the absolute path of each znode on the server that can't be read, and so not compared. */
   readonly onUnreadable?: (path: ZPath) => void;
   /** See `differences`. */
-  readonly onUncompared?: (path: ZPath) => void;
+  readonly onUncompared?: (path: ZPath, isOnBothSides: boolean) => void;
   /** Called for each znode that is read from the server. */
   readonly onZnode?: () => void;
 }
@@ -48,7 +48,7 @@ export async function compareSaved(
   async function* compareCounterparts(): AsyncGenerator<Difference> {
     const counterparts = new Counterparts(client, top, rateLimiter);
     for await (const group of inGroups(saved.znodes())) {
-      const present = await counterparts.read(group);
+      const present = await counterparts.read(group.filter(({ ignored }) => ignored !== 'hidden'));
       present.forEach(report);
       yield* differences(group, present, onUncompared);
     }

@@ -35,10 +35,11 @@ export function summarize(found: TreeZnode): string {
   return [`${path}=${value ?? '?'}`, ...details, nextSequence].filter(Boolean).join(' ');
 }
 
-/** Opens a file or folder and summarizes its znodes. */
+/** Opens a file or folder and summarizes its znodes, except those of hidden files. */
 export async function readSaved(path: string): Promise<string[]> {
   const found: string[] = [];
-  for await (const saved of (await openTree(path)).znodes()) found.push(summarize(saved));
+  for await (const saved of (await openTree(path)).znodes())
+    if (saved.ignored !== 'hidden') found.push(summarize(saved));
   return found;
 }
 

@@ -193,7 +193,7 @@ describe('a plain folder', () => {
     expect((await openTree(at('in'))).isComplete).toBe(false);
   });
 
-  itOnPosix('reports links, special files and hidden files as unknown', async () => {
+  itOnPosix('reports links and special files as unknown, and ignores hidden files', async () => {
     const outside = await write('outside', 'secret');
     await write('in/.git/HEAD', '');
     await write('in/.system', 'hidden');
@@ -203,7 +203,6 @@ describe('a plain folder', () => {
     execFileSync('mkfifo', [at('in/pipe')]);
     expect(await readSaved(at('in'))).toEqual([
       '/=?',
-      '/.system=? closed',
       '/a=? closed',
       '/a/b=b',
       '/link=? closed',
