@@ -22,6 +22,7 @@ export const UI_FEATURES = [
   'churn',
   'clicks',
   'connections',
+  'cursor',
   'diagnosis',
   'documents',
   'editing',

@@ -101,9 +101,10 @@ describe.each([false, true])('ten tasks, with production %s', { tags: 'keys' }, 
     await enter('New Znode', 'fresh');
     await enter('(2/2)', 'new');
     await confirmOnProduction();
-    await selected('fresh').waitFor();
+    await workbench.row('fresh').waitFor();
 
     task = 'rename';
+    await select('cfg', 'fresh');
     await press('F2');
     await enter(`Rename or Move /${top}/cfg/fresh`, 'renamed');
     await confirmOnProduction();

@@ -15,6 +15,7 @@ import { cleanUpAfterFailures } from './support/failures';
 import { connect, local, openScene, type Scene } from './support/scene';
 import { terminal } from './terminal';
 import { churn } from './znodes/churn';
+import { treeCursor } from './znodes/cursor';
 import { documents, slowSaves } from './znodes/documents';
 import { editing } from './znodes/editing';
 import { keyboardFocus } from './znodes/focus';
@@ -102,6 +103,7 @@ describe('the development build on the newest VS Code', () => {
     () => scene,
     () => link,
   );
+  treeCursor(() => scene);
   diagnosis(() => scene);
   restored(() => scene);
   if (isLong) localResize(() => scene);

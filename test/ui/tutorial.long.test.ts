@@ -107,9 +107,8 @@ describe('the tutorial', { tags: 'tutorial', timeout: 300_000 }, () => {
     await quickInput.accept();
     await quickInput.title('(2/2)');
     await quickInput.accept();
-    // The right-click has left another row highlighted, which must not keep the selection.
-    const row = await workbench.rowByPath(...parent, name);
-    await row.and(workbench.page.locator('.selected')).waitFor();
+    // The right-click has left another row highlighted, which must not prevent the reveal.
+    await workbench.rowByPath(...parent, name);
   }
 
   step('Register three servers', async () => {

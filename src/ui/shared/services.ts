@@ -81,8 +81,12 @@ export interface Services {
     isVisible: () => boolean;
     /** Focuses the nearest row that will remain once these znodes are deleted. */
     focusNeighbor: (deleted: readonly ZnodeLocation[]) => void;
-    /** Selects a row that an edit has made, unless the user has left the rows where it began. */
-    follow: (from: readonly ZnodeLocation[], to: ZnodeLocation) => void;
+    /** Reveals a row that an edit has made, unless the user has left the rows where it began. */
+    follow: (
+      from: readonly ZnodeLocation[],
+      to: ZnodeLocation,
+      options: { readonly select: boolean },
+    ) => void;
   };
   /** Resolves a command's arguments to the znodes that it applies to. */
   readonly selection: ZnodeSelection;

@@ -224,7 +224,7 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
         name: 'create',
         start: () => create(hold),
         notice: /Created/,
-        result: () => workbench.row('fresh').and(workbench.page.locator('.selected')),
+        result: () => workbench.row('fresh'),
         isAccepted: true,
       },
       {

@@ -65,7 +65,7 @@ export const production = (scene: () => Scene, twin: () => Scene) =>
         dataLength: 2,
         version: 0,
       });
-      await workbench.row('child').and(page.locator('.selected')).waitFor();
+      await workbench.row('shop').and(page.locator('.selected')).waitFor();
     });
 
     it("colors its znode tabs and asks for confirmation on each znode's first save", async () => {

@@ -1,19 +1,23 @@
 // A tree has a highlighted row and a cursor, and keys act on the cursor. VS Code can move the cursor
 // only by taking the focus, so a row that is selected after a wait leaves it behind. Until it has
-// caught up, our keybindings get the highlighted row, and the navigation keys first move it there.
+// caught up or the user has moved it, our keybindings get the highlighted row, and the navigation
+// keys first move it there. No event reports type-ahead, so each key checks where the cursor is.
 
 import { randomUUID } from 'node:crypto';
 import * as vscode from 'vscode';
+import type { Disposable } from '../../../base/disposable';
 import { SELECTION } from '../znodes/znodeSelection';
-import { ContextKeys, PREFIX, Views } from './contributions';
+import { PREFIX, Views } from './contributions';
 
-let highlighted: object | undefined;
+/** Maps the row under the cursor to the row where the user is. Either is undefined if unknown. */
+type KeyRowResolver = (focused: unknown) => Promise<unknown>;
 
-/** Records the row of the ZooKeeper view that is selected without the cursor, or that there is none. */
-export function setRowAheadOfCursor(row: object | undefined): void {
-  if (row === highlighted) return;
-  highlighted = row;
-  void vscode.commands.executeCommand('setContext', ContextKeys.isCursorBehind, row !== undefined);
+let resolveKeyRow: KeyRowResolver | undefined;
+
+/** Lets the ZooKeeper view decide which row its keybindings act on. */
+export function registerKeyRowResolver(resolver: KeyRowResolver): Disposable {
+  resolveKeyRow = resolver;
+  return { dispose: () => (resolveKeyRow = undefined) };
 }
 
 /**
@@ -36,9 +40,8 @@ export async function readFocusedRow(): Promise<unknown> {
   }
 }
 
-/** Corrects the row that a tree keybinding passes. Other arguments are returned unchanged. */
-export function withHighlightedRow(args: unknown[]): unknown[] {
-  const [first] = args;
-  const isKey = Array.isArray(first) && first[0] === SELECTION;
-  return isKey && highlighted ? [[SELECTION, highlighted]] : args;
+/** Corrects the row that a tree keybinding passes. Returns undefined for other arguments. */
+export function correctKeyArguments([first]: unknown[]): Promise<unknown[]> | undefined {
+  if (!Array.isArray(first) || first[0] !== SELECTION || first.length !== 2) return undefined;
+  return resolveKeyRow?.(first[1]).then((row) => [[SELECTION, row]]);
 }

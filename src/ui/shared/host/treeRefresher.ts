@@ -102,6 +102,11 @@ export class TreeRefresher<Row> implements Disposable {
     return this.getLineage(row).some((key) => this.hasStreak(key));
   }
 
+  /** Resolves once the running refresh is drawn. Undefined if there is none. */
+  get drawing(): Promise<unknown> | undefined {
+    return this.running?.done;
+  }
+
   /** Resolves once VS Code has been told about the pending refreshes of a row and its ancestors. */
   async whenFired(row: Row): Promise<void> {
     await this.whenSent(this.getLineage(row));

@@ -26,12 +26,16 @@ export function registerEdit(services: Services): Disposable {
   const { selection, treeSelection, moves, log } = services;
   /** @param highlighted the selection when the command began, which a right-click leaves elsewhere */
   const createContext = (highlighted: readonly ZnodeLocation[]) => {
-    const show = (connectionId: string, path: ZPath, from: ZPath): void =>
-      treeSelection.follow([{ connectionId, path: from }, ...highlighted], { connectionId, path });
+    const show = (connectionId: string, path: ZPath, from: ZPath, { select = false } = {}): void =>
+      treeSelection.follow(
+        [{ connectionId, path: from }, ...highlighted],
+        { connectionId, path },
+        { select },
+      );
     return {
       ...services,
       follow: (connectionId: string, source: ZPath, target: ZPath): Promise<void> => {
-        show(connectionId, target, source);
+        show(connectionId, target, source, { select: true });
         return moves.notify(connectionId, source, target);
       },
       describeTime,

@@ -39,9 +39,9 @@ export function registerTree(services: Services): Disposable {
   treeSelection.read = () => view.selectedLocations;
   treeSelection.isVisible = () => view.isVisible;
   treeSelection.focusNeighbor = (deleted) => view.focusNeighbor(deleted);
-  treeSelection.follow = (from, to) => {
+  treeSelection.follow = (from, to, { select }) => {
     if (!view.isVisible) return;
-    inBackground(() => view.reveal(to, { from })).catch((error: unknown) =>
+    inBackground(() => view.reveal(to, { from, select })).catch((error: unknown) =>
       services.log.error('reveal', error),
     );
   };

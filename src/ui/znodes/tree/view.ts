@@ -4,8 +4,8 @@ import { every } from '../../../base/async';
 import { DisposableOwner } from '../../../base/disposable';
 import { lineage, ROOT } from '../../../domain/znodes/path';
 import type { Sessions } from '../../../zk/sessions';
-import { Views } from '../../shared/host/contributions';
-import { readFocusedRow, setRowAheadOfCursor } from '../../shared/host/treeCursor';
+import { ContextKeys, Views } from '../../shared/host/contributions';
+import { readFocusedRow, registerKeyRowResolver } from '../../shared/host/treeCursor';
 import { inBackground, mayTakeFocus } from '../../shared/host/turn';
 import {
   isSameLocation,
@@ -22,6 +22,7 @@ const RECHECKS_ON_FOCUS = 200;
 const RECHECK_AGE_MS = 2_000;
 const MAX_REVEAL_ATTEMPTS = 5;
 const REVEAL_MS = 300;
+const SCROLL = { select: false, focus: false };
 const EXPAND = { select: false, focus: false, expand: true };
 
 type RevealOptions = Parameters<vscode.TreeView<TreeNode>['reveal']>[1];
@@ -41,8 +42,10 @@ export class ConnectionsView extends DisposableOwner {
   /** The selected row, while the cursor is elsewhere. See `treeCursor.ts`. */
   private ahead: TreeNode | undefined;
   /** Where the cursor has stayed. It is still there after the selected row is renamed. */
-  private leftBehind: ZnodeLocation | undefined;
+  private leftBehind: TreeNode | undefined;
   private catchingUp: Promise<void> | undefined;
+  /** The last navigation key, until it has moved the cursor. */
+  private step: Promise<unknown> | undefined;
   private hadFocus = vscode.window.state.focused;
 
   constructor(
@@ -62,6 +65,9 @@ export class ConnectionsView extends DisposableOwner {
     // exist waits for them without changing the view.
     provider.refresher.whenIdle = () => this.tryReveal(NO_ITEM, EXPAND);
     this.store.add(
+      registerKeyRowResolver((row) => this.resolveKeyRow(row as TreeNode | undefined)),
+    );
+    this.store.add(
       this.view.onDidChangeSelection(({ selection }) => {
         const [only] = selection.length === 1 ? selection : [];
         if (only && only !== this.selecting) this.leftBehind = undefined;
@@ -77,6 +83,7 @@ export class ConnectionsView extends DisposableOwner {
         for (const node of this.expanding) {
           if (provider.nodes.isWithin(node, element)) this.expanding.delete(node);
         }
+        if (provider.isOpen(element)) this.noteToggle(element);
         provider.collapse(element);
       }),
     );
@@ -127,12 +134,31 @@ export class ConnectionsView extends DisposableOwner {
       await vscode.commands.executeCommand(`${this.id}.focus`, { preserveFocus: !focus });
   }
 
-  /** Moves the cursor to the highlighted row. Call it only on a key in the tree. */
-  async catchUpCursor(): Promise<void> {
-    if (!this.ahead) return;
+  /**
+   * Runs a `list.*` command from the row where the user is. Call it only on a key in the tree.
+   * @param focused the row that was under the cursor when the key was pressed
+   */
+  async navigate(command: string, focused: TreeNode | undefined): Promise<void> {
     // Keys in quick succession share one move, or the second would undo the first one's step.
-    this.catchingUp ??= this.select(this.ahead, true).finally(() => (this.catchingUp = undefined));
-    await this.catchingUp;
+    this.catchingUp ??= this.catchUpCursor(focused).finally(() => (this.catchingUp = undefined));
+    const step = this.catchingUp.then(() => vscode.commands.executeCommand(command));
+    this.step = step;
+    await step.finally(() => {
+      if (this.step === step) this.step = undefined;
+    });
+  }
+
+  private async catchUpCursor(focused: TreeNode | undefined): Promise<void> {
+    this.noteCursor(focused ?? (await this.readFocusedAfterRefresh()));
+    if (this.ahead) await this.select(this.ahead, true);
+  }
+
+  /** The row that a key acts on, or undefined if `restoreRow` has to look it up. */
+  private async resolveKeyRow(focused: TreeNode | undefined): Promise<TreeNode | undefined> {
+    // The key has overtaken an arrow key, so it carries the row from before that step.
+    if (this.step) return this.step.then(() => undefined);
+    if (this.ahead) this.noteCursor(focused ?? (await this.readFocusedAfterRefresh()));
+    return this.ahead ?? focused;
   }
 
   /** Loads a znode's row and scrolls to it, even if paging, a filter or an ACL hides it. */
@@ -141,7 +167,7 @@ export class ConnectionsView extends DisposableOwner {
     // Showing the view could replace one that has the focus.
     if (!node || !(this.view.visible || mayTakeFocus())) return undefined;
     const { refresher } = this.provider;
-    await this.tryReveal(node, { select: false, focus: false });
+    await this.tryReveal(node, SCROLL);
     // A tree that finishes a refresh just as it loses the focus takes it back.
     if (node.kind === 'znode')
       await Promise.all([refresher.whenFired(node), refresher.whenFired(node.parent)]);
@@ -157,7 +183,7 @@ export class ConnectionsView extends DisposableOwner {
       await this.tryReveal(node, { select: true, focus: true });
       return this.setAhead(undefined);
     }
-    this.leftBehind = toZnodeLocation(await readFocusedRow());
+    this.leftBehind = await this.readFocused();
     this.selecting = node;
     await this.tryReveal(node, { select: true, focus: false });
     // VS Code fires no selection event for the row if it was already selected, or during a refresh.
@@ -168,31 +194,76 @@ export class ConnectionsView extends DisposableOwner {
   }
 
   private setAhead(node: TreeNode | undefined): void {
+    if (node === this.ahead) return;
     this.ahead = node;
-    setRowAheadOfCursor(node);
+    void vscode.commands.executeCommand(
+      'setContext',
+      ContextKeys.isCursorBehind,
+      node !== undefined,
+    );
+  }
+
+  /** Stops overriding the cursor once it is seen on another row than where it was left. */
+  private noteCursor(focused: TreeNode | undefined): void {
+    if (!this.ahead || !focused || this.isLeftBehind(focused)) return;
+    this.leftBehind = undefined;
+    this.setAhead(undefined);
+  }
+
+  /** A click on a row's arrow puts the user there, even if the cursor was there all along. */
+  private noteToggle(node: TreeNode): void {
+    if (this.isLeftBehind(node) && !this.isLeaf(node)) this.setAhead(undefined);
+  }
+
+  private isLeftBehind(node: TreeNode): boolean {
+    return this.leftBehind !== undefined && idOf(node) === idOf(this.leftBehind);
+  }
+
+  private isLeaf(node: TreeNode): boolean {
+    const model = this.sessions.get(node.connectionId)?.model;
+    return node.kind === 'znode' && model?.peekStat(node.path)?.numChildren === 0;
+  }
+
+  /** The row under VS Code's cursor, if there is one. */
+  private async readFocused(): Promise<TreeNode | undefined> {
+    return ((await readFocusedRow()) as TreeNode | undefined) ?? this.readFocusedAfterRefresh();
+  }
+
+  /** VS Code reports no row both without a cursor and during a refresh. This tells them apart. */
+  private async readFocusedAfterRefresh(): Promise<TreeNode | undefined> {
+    const { drawing } = this.provider.refresher;
+    return (await drawing?.then(readFocusedRow)) as TreeNode | undefined;
   }
 
   /** The znode that the tree's keys would act on now. */
   private async readCursor(): Promise<ZnodeLocation | undefined> {
-    return toZnodeLocation(this.ahead ?? (await readFocusedRow()));
+    const focused = await this.readFocused();
+    this.noteCursor(focused);
+    return toZnodeLocation(this.ahead ?? focused);
   }
 
   /**
    * Loads and selects a znode's row, unless the user moves to another one in the meantime.
    * @param from the rows at which the command has started, if that was before this call
+   * @param select false to only scroll to the row
    */
   async reveal(
     znode: ZnodeLocation,
     {
       focus = true,
+      select = true,
       from,
-    }: { readonly focus?: boolean; readonly from?: readonly ZnodeLocation[] } = {},
+    }: {
+      readonly select?: boolean;
+      readonly focus?: boolean;
+      readonly from?: readonly ZnodeLocation[];
+    } = {},
   ): Promise<void> {
     const starts = from ?? [await this.readCursor()];
     const hasMoved = async (): Promise<boolean> => {
       const cursor = await this.readCursor();
       if (!starts[0] || !cursor) return false;
-      const unmoved = [...starts, znode, this.leftBehind];
+      const unmoved = [...starts, znode, toZnodeLocation(this.leftBehind)];
       return !unmoved.some((row) => row && isSameLocation(row, cursor));
     };
     // Loading also scrolls.
@@ -201,6 +272,8 @@ export class ConnectionsView extends DisposableOwner {
       // Loading the rows may wait for the server, and a reveal can't be called off.
       const node = await this.load(znode);
       if (!node || (await hasMoved())) return;
+      // A former leaf can only be opened after the refresh that `load` has waited for.
+      if (!select) return this.view.visible ? this.tryReveal(node, SCROLL) : undefined;
       const isIn = (selection: readonly TreeNode[]): boolean =>
         selection.some((selected) => idOf(selected) === idOf(node));
       // Stop once it has been selected, so we don't pull back a user who has moved on.
@@ -250,10 +323,11 @@ export class ConnectionsView extends DisposableOwner {
   /** Repeats an expansion that VS Code dropped. A reveal scrolls, so an open item never gets one. */
   private async onExpand(node: TreeNode): Promise<void> {
     const { provider, expanding } = this;
+    if (!provider.isOpen(node)) this.noteToggle(node);
     provider.expand(node);
     if (node.kind !== 'znode') return;
     // VS Code also fires this for an item that has just lost its last child.
-    if (this.sessions.get(node.connectionId)?.model.peekStat(node.path)?.numChildren === 0) return;
+    if (this.isLeaf(node)) return;
     expanding.add(node);
     await provider.refresher.repeatIfDropped(node, async () => {
       if (expanding.has(node) && provider.nodes.has(node) && this.view.visible)
