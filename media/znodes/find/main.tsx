@@ -57,9 +57,12 @@ interface FieldProps {
   readonly hint?: string;
 }
 
+const MAX_FIELD_ROWS = 5;
+
+/** A text area, because an input would turn pasted line breaks into spaces. */
 const Field = ({ name, label, hint = label }: FieldProps) => (
-  <input
-    type="text"
+  <textarea
+    rows={form[name].split('\n', MAX_FIELD_ROWS).length}
     name={name}
     title={label}
     aria-label={label}
@@ -71,8 +74,10 @@ const Field = ({ name, label, hint = label }: FieldProps) => (
       update({ [name]: currentTarget.value });
       if (name === 'replacement') postReplacement('preview');
     }}
-    onKeyDown={({ key, isComposing }) => {
-      if (key === 'Enter' && !isComposing) (name === 'replacement' ? searchOnce : search)();
+    onKeyDown={(event) => {
+      if (event.key !== 'Enter' || event.isComposing) return;
+      event.preventDefault();
+      (name === 'replacement' ? searchOnce : search)();
     }}
   />
 );
@@ -152,7 +157,7 @@ host.listen((message) => {
     return update();
   }
   update({ text: message.text || form.text });
-  const field = root.querySelector('input');
+  const field = root.querySelector('textarea');
   field?.focus();
   field?.select();
 });
