@@ -4,6 +4,7 @@ import { isProblems } from '../../domain/common/problem';
 import type { AclEntry, Grantee } from '../../domain/znodes/acl';
 import { parseAcl } from '../../domain/znodes/aclText';
 import { MAX_MAX_BUFFER } from '../../domain/znodes/maxBuffer';
+import { detectUtf16 } from '../../domain/znodes/values/decode';
 import { readFileUpTo, readUpTo } from '../../zk/transport/limitedInput';
 import { NULL_DATA } from '../../zk/wire/nullData';
 import { UsageError, type OptionValues } from '../shared/command';
@@ -66,6 +67,24 @@ export async function readValue(
   if (given.includes('\ufffd'))
     throw new UsageError(l10n.t('the value is not valid UTF-8; pass it with --file'));
   return Buffer.from(given);
+}
+
+/**
+ * Windows PowerShell writes files as UTF-16, which few readers of a znode expect.
+ * @param current the value that `data` replaces, if any
+ * @throws UsageError without `--force`, if only the new value has a UTF-16 byte order mark
+ */
+export function refuseAccidentalUtf16(
+  data: Uint8Array,
+  current: Uint8Array | undefined,
+  { force }: { readonly force: boolean },
+): void {
+  if (force || !detectUtf16(data) || (current && detectUtf16(current))) return;
+  throw new UsageError(
+    l10n.t(
+      'the new value is UTF-16, probably from > or Out-File in PowerShell; save it as UTF-8, or add --force to store it as it is',
+    ),
+  );
 }
 
 /** @throws UserError if the input exceeds 32 MiB */

@@ -20,6 +20,7 @@ import {
   parseAclArgument,
   parseExisting,
   readValue,
+  refuseAccidentalUtf16,
   VALUE_OPTIONS,
 } from './arguments';
 import { runWrite, WRITE_OPTIONS } from './runChange';
@@ -102,10 +103,12 @@ export const command = defineCommand({
     return withEnsemble(connection, values, async (client, ensemble) => {
       const plan = await planCreate(client, request);
       requireCreatable(plan, values.parents, mayExist);
-      const context = { client, ensemble, values, printsPath: true };
+      const context = { client, ensemble, values, printsPath: true, valueArgument: value };
+      if (!plan.exists) refuseAccidentalUtf16(request.data, undefined, values);
       if (!plan.exists || existing !== 'overwrite') return runWrite(plan, context);
       const update = await planSetData(client, plan.path, request.data, undefined);
       const current = update.updates[0]?.currentData;
+      refuseAccidentalUtf16(request.data, current, values);
       // Writing the same value again would wake the znode's watchers.
       return runWrite(current && isSameData(current, request.data) ? plan : update, context);
     });

@@ -21,7 +21,7 @@ import {
   withEnsemble,
 } from '../shared/ensemble';
 import { explainRequestError } from '../shared/errorText';
-import { formatChange, OutputClosed, print, printSummary } from '../shared/output';
+import { OutputClosed, formatChange, print, printError, printSummary } from '../shared/output';
 import { progress } from '../shared/progress';
 import { findSavedConnection } from '../shared/savedConnections';
 import { UnreadableReporter } from './subtreeReading';
@@ -131,6 +131,7 @@ async function withTree(
 ): Promise<void> {
   if ('file' in source) {
     const saved = await openTree(source.file, KEPT_BYTES);
+    if (saved.warning) printError(saved.warning);
     return task({ read: async ({ arrange }) => (arrange ? await arrange(saved) : saved).znodes() });
   }
   await withEnsemble(source.connection, values, (client, ensemble) => {

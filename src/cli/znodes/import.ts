@@ -72,6 +72,7 @@ async function importTree(file: string, top: ZPath, context: ImportContext): Pro
     const advice = l10n.t('To store the whole file as one value, use zkw create or zkw set.');
     throw new UserError(`${cause.message}\n${advice}`, { cause });
   });
+  if (saved.warning) printError(saved.warning);
   // Importing into an ancestor of the exported path is a common mistake. Any other path is probably
   // a deliberate copy.
   if (saved.origin !== undefined && saved.origin !== top && isWithin(saved.origin, top)) {

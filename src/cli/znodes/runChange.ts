@@ -425,6 +425,8 @@ export interface WriteContext extends ChangeContext {
   readonly json?: object;
   /** Whether to print the znode's path after a success. */
   readonly printsPath?: boolean;
+  /** The value as it came through the shell, or `-` for standard input. */
+  readonly valueArgument?: string | undefined;
 }
 
 /**
@@ -442,6 +444,10 @@ export async function runWrite(
   // Inheriting the ACL is the documented default here, so it needs no warning.
   const warnings = new Map([...review.warnings].filter(([kind]) => kind !== 'aclInherited'));
   printReview({ ...review, warnings }, context);
+  const mayLackQuotes = process.platform === 'win32' && (context.valueArgument ?? '-') !== '-';
+  if (mayLackQuotes && warnings.has('syntaxError')) {
+    printError(l10n.t('The shell may have removed quotes from the value. Pass it with --file.'));
+  }
   const missing = findMissingFlags(review, context);
   const { refused } = review.changes;
   // A partial move would split the subtree between two places.

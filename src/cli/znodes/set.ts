@@ -10,7 +10,7 @@ import { ZkError } from '../../zk/api/errors';
 import { defineCommand, UsageError } from '../shared/command';
 import { CONNECTION, PATH, withEnsemble } from '../shared/ensemble';
 import { CodedError } from '../shared/failure';
-import { readStandardInput, readValue, VALUE_OPTIONS } from './arguments';
+import { readStandardInput, readValue, refuseAccidentalUtf16, VALUE_OPTIONS } from './arguments';
 import { encodeLikeStored } from './decodeStored';
 import { IF_VERSION_OPTION, parseIfVersion, runWrite, WRITE_OPTIONS } from './runChange';
 
@@ -49,6 +49,7 @@ export const command = defineCommand({
         explainMissing,
       );
       const current = plan.updates[0]?.currentData;
+      refuseAccidentalUtf16(data, current, values);
       if (value && current && isMistakenFileName(value, current))
         throw new UsageError(
           l10n.t(
@@ -65,7 +66,7 @@ export const command = defineCommand({
       ) {
         throw new UserError(describeWarning('uncompressed', displayName(path)));
       }
-      return runWrite(plan, { client, ensemble, values });
+      return runWrite(plan, { client, ensemble, values, valueArgument: value });
     });
   },
 });

@@ -1,10 +1,11 @@
 /** Checks `set`, `create`, `rm`, `cp` and `acl` with kazoo. changeRules.test.ts has the safety rules. */
 
 import { randomBytes } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { deflateSync, gzipSync } from 'node:zlib';
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { patroniTree, solrState, solrTree, type FixtureTree } from '../../fixtures/applications';
 import { AWKWARD_NAMES } from '../../fixtures/unusualZnodes';
 import { startKazoo, type Kazoo } from '../../tools/kazoo.mjs';
@@ -339,6 +340,55 @@ it.each([
   expect(Buffer.from((await kazoo.get(path)).data)).toEqual(stored);
   expect(await run('set', path, text, '--force')).toMatchObject({ code: 0 });
   expect(await readText(path)).toBe(text);
+});
+
+describe('unexpected encodings and lost quotes', () => {
+  const wide = Buffer.from('\ufefftimeout=90\r\n', 'utf16le');
+
+  function saveFile(name: string, content: Buffer): string {
+    const folder = mkdtempSync(join(tmpdir(), 'zkw-value-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    writeFileSync(join(folder, name), content);
+    return join(folder, name);
+  }
+
+  it.each([
+    ['set', '/utf16-set', [], 'old'],
+    ['create', '/utf16-overwrite', ['--overwrite'], 'old'],
+    ['create', '/utf16-new', ['--overwrite'], undefined],
+  ])('zkw %s %s needs --force only to introduce UTF-16', async (command, path, flags, old) => {
+    if (old) await kazoo.create(path, old);
+    const store = (content: Buffer, ...more: string[]) =>
+      run(command, path, '--file', saveFile('value.txt', content), ...flags, ...more);
+    expect(await store(wide)).toEqual(failure(2, /UTF-16.*PowerShell.*--force/));
+    expect((await kazoo.exists(path)) ? await readText(path) : undefined).toBe(old);
+    expect(await store(wide, '--force')).toMatchObject({ code: 0 });
+    expect(Buffer.from((await kazoo.get(path)).data)).toEqual(wide);
+    expect(await store(wide.subarray(0, -4))).toMatchObject({ code: 0 });
+  });
+
+  it('recommends --file before --force, only for an argument on Windows', async () => {
+    await kazoo.create('/quotes', '{"timeout":30}');
+    const file = saveFile('value.json', Buffer.from('{timeout:60}'));
+    const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('linux');
+    onTestFinished(() => platform.mockRestore());
+    const withoutAdvice = failure(2, /^(?!.*--file).*valid JSON/s);
+    expect(await run('set', '/quotes', '{timeout:60}')).toEqual(withoutAdvice);
+    platform.mockReturnValue('win32');
+    expect(await run('set', '/quotes', '{timeout:60}')).toEqual(failure(2, /--file.*--force/s));
+    expect(await run('set', '/quotes', '--file', file)).toEqual(withoutAdvice);
+  });
+
+  it.each([
+    ['GBK', Buffer.from('name=\xb6\xa9\xb5\xa5', 'latin1'), true],
+    ['UTF-8', Buffer.from('name=订单'), false],
+    ['UTF-16', wide, false],
+  ])('says whether properties in %s are read as Latin-1', async (_, content, isGuessed) => {
+    const file = saveFile('app.properties', content);
+    const { code, stderr } = await zkwInProcess(['import', file, address, '/guess', '--dry-run']);
+    expect(code).toBe(0);
+    expect(stderr.includes('read as Latin-1')).toBe(isGuessed);
+  });
 });
 
 it('zkw set needs no --force for text that the value’s readers can decode', async () => {

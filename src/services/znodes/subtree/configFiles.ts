@@ -79,6 +79,17 @@ export function readConfigValues(
   return flatten((format === 'json' ? readJson : readYaml)(decodeTextFile(content)), maxCharacters);
 }
 
+/** Returns a warning if `readConfigFile` has to guess the encoding, which garbles GBK, for example. */
+export function describeGuessedEncoding(
+  format: ConfigFormat,
+  content: Uint8Array,
+): string | undefined {
+  if (format !== 'properties' || decodeUtf8(toUtf8(content)) !== undefined) return undefined;
+  return l10n.t(
+    'The file isn’t UTF-8, so it was read as Latin-1. If that is wrong, save it as UTF-8.',
+  );
+}
+
 /** Like Java's `PropertyResourceBundle`, reads a file that isn't UTF-8 as ISO 8859-1. */
 function readPropertiesFile(content: Uint8Array): Map<string, string> {
   const text = decodeUtf8(toUtf8(content)) ?? Buffer.from(content).toString('latin1');

@@ -12,7 +12,12 @@ import { ROOT, type ZPath } from '../../../domain/znodes/path';
 import { isEphemeral, nextSequence } from '../../../domain/znodes/stat';
 import type { ZkReader } from '../../../zk/api/client';
 import { savedZnode } from './ancestors';
-import { getConfigFormat, readConfigContent, readConfigFile } from './configFiles';
+import {
+  describeGuessedEncoding,
+  getConfigFormat,
+  readConfigContent,
+  readConfigFile,
+} from './configFiles';
 import { rebasePath } from './copyPaths';
 import type { TreeZnode } from './difference';
 import { hasExportTraces } from './exportTraces';
@@ -63,6 +68,8 @@ export interface SavedTree {
   readonly keys?: readonly TreeZnode[];
   /** For a folder, the names of the znodes directly below its top, without the skipped ones. */
   readonly childNames?: readonly string[];
+  /** Why its values may have been misread, as sentences for the preview. */
+  readonly warning?: string | undefined;
   /** Znodes to delete. Only zkui files specify these. */
   readonly deletes: readonly ZPath[];
   /**
@@ -122,8 +129,9 @@ async function openFile(path: string, keptBytes: number) {
   if (content && hasExportTraces(path, decodeTextFileLeniently(content)))
     return openExport(file, start, keptBytes);
   try {
-    const keys = content && readConfigFile(format, content);
-    return keys ? { ...fromList(keys), keys } : await openExport(file, start, keptBytes);
+    if (!content) return await openExport(file, start, keptBytes);
+    const keys = readConfigFile(format, content);
+    return { ...fromList(keys), keys, warning: describeGuessedEncoding(format, content) };
   } catch (cause) {
     return rejectAsOrdinary(cause);
   }

@@ -42,7 +42,7 @@ export function readValueFile(path: string, maxBytes: number): Promise<Uint8Arra
     tooLarge: () =>
       new UserError(
         l10n.t(
-          '{0} is too large for a znode. This connection’s limit is {1}.',
+          '{0} is too large for a znode. This connection’s limit is {1}. If the servers have a larger jute.maxbuffer, set the connection’s maxBuffer to match.',
           path,
           formatBytes(maxBytes),
         ),

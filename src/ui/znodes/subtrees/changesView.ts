@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { DisposableOwner } from '../../../base/disposable';
 import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
-import { commaList } from '../../../domain/common/joinText';
+import { commaList, sentences } from '../../../domain/common/joinText';
 import { formatCount } from '../../../domain/common/numbers';
 import { formatAclEntry } from '../../../domain/znodes/aclText';
 import { displayName } from '../../../domain/znodes/displayName';
@@ -206,7 +206,8 @@ export class ChangesView extends DisposableOwner implements vscode.TreeDataProvi
     if (!this.comparison) return;
     const { source, target } = this.comparison;
     const direction = `${describeSide(source)} → ${describeSide(target)}`;
-    const message = status === '' ? direction : l10n.t('{0}: {1}', direction, status);
+    const notes = sentences(status, this.comparison.readWarning?.());
+    const message = notes === '' ? direction : l10n.t('{0}: {1}', direction, notes);
     // Each assignment postpones the view's updates; see `TreeRefresher`.
     if (this.view.message !== message) this.view.message = message;
   }

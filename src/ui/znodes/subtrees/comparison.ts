@@ -34,6 +34,8 @@ export interface Comparison {
   ) => Promise<readonly Difference[]>;
   /** The groups that start out checked. */
   readonly checked: readonly DifferenceGroup[];
+  /** Says why the last `compare` may have misread the source. */
+  readonly readWarning?: () => string | undefined;
   /** Returns the comparison in the opposite direction. Absent unless both sides are writable. */
   readonly swap?: () => Comparison;
 }

@@ -60,8 +60,10 @@ export async function importInto(
     top = await askForTop(title, selected, { name, childNames }, services);
   else if (offersPlaces && origin !== undefined)
     top = await offerOrigin(title, top, origin, services);
+  let warning: string | undefined;
   return {
     kind: 'import',
+    readWarning: () => warning,
     title: l10n.t('Import {0}', name),
     source: { name },
     target: sideOf({ session, path: top }, services),
@@ -71,6 +73,7 @@ export async function importInto(
       // Opened again each time, so that a refresh sees edits.
       const saved = await (tree ? openTree(file) : openAsValue(file, session.client.maxBuffer));
       if (isComplete && !saved.isComplete) throw changedError(name);
+      ({ warning } = saved);
       const perSecond = services.perSecond(services.connections.find(session.id));
       const rateLimiter = new RateLimiter({ perSecond, signal });
       return withFollowerReader(requireSession(services, session.id), async (client) => {

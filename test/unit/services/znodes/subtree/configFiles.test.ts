@@ -59,7 +59,7 @@ it.each([
 it('refuses a value that is too large instead of cutting it off', async () => {
   const file = await write('a.bin', 'abcd');
   await expect(openAsValue(file, 4)).resolves.toBeDefined();
-  await expect(openAsValue(file, 3)).rejects.toThrow('too large');
+  await expect(openAsValue(file, 3)).rejects.toThrow(/too large.*connection’s maxBuffer/);
 });
 
 it('never takes any lines of an export for an ordinary file', async () => {
