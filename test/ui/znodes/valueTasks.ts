@@ -1,4 +1,6 @@
-import { beforeAll, describe, expect, it } from 'vitest';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { Kazoo } from '../../tools/kazoo.mjs';
 import { connect, disconnect, type Scene } from '../support/scene';
 import type { Workbench } from '../support/workbench';
@@ -53,6 +55,75 @@ export const valueTasks = (scene: () => Scene) =>
       await page.locator('.codelens-decoration a', { hasText: 'Version 1' }).click();
       await page.locator('.view-line', { hasText: /dataVersion\s=\s1/ }).waitFor();
       await workbench.closeEditors();
+    });
+
+    const paste = async (text: string): Promise<void> => {
+      await workbench.page.evaluate(`navigator.clipboard.writeText(${JSON.stringify(text)})`);
+      await workbench.page.keyboard.press('Control+V');
+    };
+
+    /** Opens the box for the value of a new znode, which is deleted after the test. */
+    const startZnode = async (name: string): Promise<void> => {
+      const { quickInput, sideBar } = workbench;
+      await workbench.contextMenu(await sideBar.rowByPath('Staging', 'release'), 'New Znode…');
+      await quickInput.title('New Znode in /release');
+      await quickInput.fill(name);
+      await quickInput.accept();
+      await quickInput.title('(2/2)');
+      onTestFinished(async () => {
+        await kazoo.delete(`/staging/release/${name}`);
+        await workbench.notifications.clear();
+      });
+    };
+
+    it('keeps pasted lines in a new znode, when Enter follows at once', async () => {
+      const text = '\n# 订单\r\nport=8080\r\n\r\n\tthreads = 16 \n\n';
+      await startZnode('pasted');
+      await paste(text);
+      await workbench.page.keyboard.press('Enter');
+      await workbench.notifications.find('Created /release/pasted.');
+      expect(await value('/staging/release/pasted')).toBe(text);
+    });
+
+    it('keeps pasted lines through an edit, and says so', async () => {
+      const { page, quickInput } = workbench;
+      await startZnode('edited');
+      await paste('db:\n  host: pg1\n  pool: 4\n');
+      await expect.poll(() => quickInput.message()).toContain('Stored as 3 lines.');
+      await page.keyboard.type('0');
+      await quickInput.accept();
+      await workbench.notifications.find('Created /release/edited.');
+      expect(await value('/staging/release/edited')).toBe('db:\n  host: pg1\n  pool: 40\n');
+    });
+
+    it('keeps pasted lines in Find and Replace', async () => {
+      const { page, sideBar } = workbench;
+      await kazoo.create('/staging/release/hosts', 'a=1\nb=2\n');
+      await workbench.contextMenu(
+        await sideBar.rowByPath('Staging', 'release'),
+        'Find and Replace…',
+      );
+      const form = workbench.webview();
+      await form.getByRole('textbox', { name: 'Search' }).and(form.locator(':focus')).waitFor();
+      await paste('a=1\nb=2');
+      await page.keyboard.press('Tab');
+      await paste('# new\nc=3');
+      await page.keyboard.press('Enter');
+      await form.getByText('1 znode will change.').waitFor();
+      await form.getByRole('button', { name: 'Replace All' }).click();
+      await workbench.notifications.find('Replaced in 1 znode');
+      expect(await value('/staging/release/hosts')).toBe('# new\nc=3\n');
+      await kazoo.delete('/staging/release/hosts');
+      await workbench.notifications.clear();
+    });
+
+    it('says in the preview that properties were read as Latin-1', async () => {
+      const file = join(workbench.workspace, 'gbk.properties');
+      await writeFile(file, 'name=\xb6\xa9\xb5\xa5', 'latin1');
+      const release = await workbench.sideBar.rowByPath('Staging', 'release');
+      await workbench.contextMenu(release, 'Import and Export', 'Import…');
+      await workbench.quickInput.chooseFile(file);
+      await workbench.pane('Changes').root.getByText('read as Latin-1').waitFor();
     });
 
     it('promotes one value of a subtree to another connection in five steps', async () => {
