@@ -268,7 +268,7 @@ export function describeRingHeadroom(
     ),
     condition: failsOver
       ? undefined
-      : (preset?.failover ?? l10n.t('Only if clients stop using it.')),
+      : (preset?.failover ?? l10n.t('Only if clients skip a dead server.')),
     conclusion,
     assumption: sentences(
       keys > 0

@@ -12,7 +12,7 @@ const TUTORIAL = {
 };
 const LINES = [
   'The busiest, server3, is at 84%.',
-  'If server1 fails and its keys move, server3 is at 118%. Only if clients stop using it.',
+  'If server1 fails and its keys move, server3 is at 118%. Only if clients skip a dead server.',
   'Add about 3 more to stay within 70% after a failure.',
   'Assumes that the loaded keys (100) are all of the traffic. A small sample overstates the load.',
 ];
