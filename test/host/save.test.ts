@@ -437,6 +437,73 @@ describe('saving znodes', () => {
     }
   });
 
+  for (const formatOnSave of [false, true]) {
+    it(`refuses a save that is typed into, with Format on Save ${formatOnSave}`, async () => {
+      await setting('editor.formatOnSave', formatOnSave);
+      await setting('files.insertFinalNewline', true);
+      try {
+        const path = `/overtaken-${formatOnSave}`;
+        await zookeeper.kazoo.create(path, '');
+        const document = await open(path);
+        const { executeCommand } = vscode.commands;
+        for (const [command, text, expected] of [
+          ['type', 'x', 'abx'],
+          ['type', ' ', 'abxab '],
+          ['deleteLeft', '', 'abxab a'],
+        ] as const) {
+          const stored = await serverText(path);
+          await executeCommand('type', { text: 'ab' });
+          const typist = vscode.workspace.onWillSaveTextDocument((event) => {
+            typist.dispose();
+            event.waitUntil(executeCommand(command, { text }));
+          });
+          assert.equal(await document.save(), false, expected);
+          assert.equal(await serverText(path), stored);
+          assert.equal(await document.save(), true);
+          assert.equal(await serverText(path), expected);
+          await until('the text is what was written', () => document.getText() === expected);
+        }
+      } finally {
+        await setting('editor.formatOnSave', undefined);
+        await setting('files.insertFinalNewline', undefined);
+      }
+    });
+  }
+
+  it('saves the result of a formatter that changes more than whitespace', async () => {
+    const requote = (document: vscode.TextDocument): vscode.TextEdit[] => {
+      const { range, text } = document.lineAt(0);
+      return [vscode.TextEdit.replace(range, text.replaceAll("'", '"'))];
+    };
+    // A formatter can run before or after our will-save handler.
+    const formatters = {
+      provider: () =>
+        vscode.languages.registerDocumentFormattingEditProvider(
+          { scheme: 'zk' },
+          { provideDocumentFormattingEdits: requote },
+        ),
+      handler: () =>
+        vscode.workspace.onWillSaveTextDocument((event) =>
+          event.waitUntil(Promise.resolve(requote(event.document))),
+        ),
+    };
+    await zookeeper.kazoo.create('/requoted', 'a');
+    const document = await open('/requoted');
+    for (const [name, register] of Object.entries(formatters)) {
+      await setting('editor.formatOnSave', true);
+      const formatter = register();
+      try {
+        await type(document, `say '${name}'`);
+        assert.equal(await document.save(), true);
+        assert.equal(await serverText('/requoted'), `say "${name}"`);
+        assert.equal(document.getText(), `say "${name}"`);
+      } finally {
+        formatter.dispose();
+        await setting('editor.formatOnSave', undefined);
+      }
+    }
+  });
+
   it('does not add carriage returns to a value, regardless of files.eol', async () => {
     await setting('files.eol', '\r\n');
     try {
@@ -498,9 +565,9 @@ describe('saving znodes', () => {
     await fs.readFile(znode('save', '/denied'));
     const late = await fileError(fs.writeFile(znode('save', '/denied'), Buffer.from('x')));
     assert.match(late.message, /you need to sign in.*Save again to decide/);
-    const [denied = ''] = await answerDialogs([undefined], () =>
-      fileError(fs.writeFile(znode('save', '/denied'), Buffer.from('x'))),
-    );
+    const document = await open('/denied');
+    await type(document, 'x');
+    const [denied = ''] = await answerDialogs([undefined], () => document.save());
     assert.match(denied, /^\/denied was not saved: you need to sign in/);
     const readonly = await fileError(fs.writeFile(znode('readonly', '/large'), Buffer.from('x')));
     assert.equal(readonly.code, 'NoPermissions');
@@ -508,17 +575,15 @@ describe('saving znodes', () => {
     assert.equal(await serverText('/denied'), 'aaaa');
   });
 
-  it('prompts before writing a znode that was never read', async () => {
+  it('refuses to write a znode that was never read', async () => {
     await zookeeper.kazoo.create('/unread', 'aaaa');
-    const asked = await answerDialogs([undefined], () =>
-      fileError(fs.writeFile(znode('save', '/unread'), Buffer.from('blind'))),
-    );
-    assert.match(asked[0] ?? '', /not known which version/);
+    const error = await fileError(fs.writeFile(znode('save', '/unread'), Buffer.from('blind')));
+    assert.match(error.message, /not known which version/);
     assert.equal(await serverText('/unread'), 'aaaa');
   });
 
   it('confirms the first save of each production document until the user opts out', async () => {
-    // Last, because it replaces the other connections, which would inherit the production flag.
+    // Near the end, because it replaces the other connections, which would inherit the production flag.
     const { connectString } = zookeeper.server;
     await definePresets([
       { id: 'live', name: 'Live', connectString, readOnly: false, production: true },
@@ -555,5 +620,37 @@ describe('saving znodes', () => {
     await type(third, 'more');
     await answerDialogs(['Save'], () => third.save());
     assert.equal(await serverText('/live3'), 'more');
+  });
+
+  it('opens no box for the kind of save that closing a folder makes', async () => {
+    const { connectString } = zookeeper.server;
+    await definePresets([{ id: 'closing', connectString, readOnly: false, production: true }]);
+    await connect('closing');
+    await zookeeper.kazoo.create('/closing', 'a');
+    const document = await open('/closing', 'closing');
+    let boxes = 0;
+    const saveUnannounced = () => {
+      const { createQuickPick } = vscode.window;
+      // `answerDialogs` restores the original.
+      vscode.window.createQuickPick = () => {
+        boxes++;
+        return createQuickPick();
+      };
+      return vscode.commands.executeCommand('workbench.action.files.saveWithoutFormatting');
+    };
+    await type(document, 'b');
+    await answerDialogs(['Save'], saveUnannounced);
+    assert.equal(await serverText('/closing'), 'b');
+    assert.equal(boxes, 0);
+
+    await type(document, 'c');
+    await zookeeper.kazoo.set('/closing', 'theirs');
+    await fs.stat(document.uri);
+    await answerDialogs([], saveUnannounced);
+    assert.equal(boxes, 0);
+    assert.ok(document.isDirty);
+    await answerDialogs(['Overwrite'], () => document.save());
+    assert.equal(await serverText('/closing'), 'c');
+    await disconnect('closing');
   });
 });

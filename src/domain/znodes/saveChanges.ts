@@ -17,6 +17,11 @@ export function findSaveChanges(before: string, after: string): SaveChange[] {
   return changes.length === 0 && before !== after ? ['formatting'] : changes;
 }
 
+/** Whether two texts are the same once all whitespace is removed. */
+export function equalsIgnoringWhitespace(a: string, b: string): boolean {
+  return a.replace(/\s+/g, '') === b.replace(/\s+/g, '');
+}
+
 /** Splits text into lines without the trailing empty lines, and counts the trailing line breaks. */
 function splitEnd(text: string): { readonly lines: string[]; readonly end: number } {
   const lines = text.split(/\r\n|\r|\n/);

@@ -356,7 +356,7 @@ export const slowSaves = (scene: () => Scene, link: () => Proxy) =>
       await press('y', 'Control+S', '?', 's');
       await expect.poll(() => workbench.editorText()).toBe('dbxy?s');
       link().resume();
-      await toast('while the previous save was running. Save again.').waitFor();
+      await toast('while it was being saved. Save again.').waitFor();
       expect(await stored('queued')()).toBe('dbx');
       await press('Control+S');
       await expect.poll(stored('queued')).toBe('dbxy?s');

@@ -1,4 +1,8 @@
-import { findSaveChanges, type SaveChange } from '../../../domain/znodes/saveChanges';
+import {
+  equalsIgnoringWhitespace,
+  findSaveChanges,
+  type SaveChange,
+} from '../../../domain/znodes/saveChanges';
 
 /** Which on-save actions are enabled for the editor. */
 export type OnSave = Readonly<Record<SaveChange, boolean>>;
@@ -31,6 +35,15 @@ export class RecentTexts {
     this.texts.push({ text, at: 0 });
   }
 
+  get latest(): string {
+    return this.texts.at(-1)?.text ?? '';
+  }
+
+  /** Call if the latest change was the user's, so that it is never taken for an on-save action. */
+  onTyped(): void {
+    this.texts.splice(0, this.texts.length - 1);
+  }
+
   onChange(text: string, at = performance.now()): void {
     if (text === this.texts.at(-1)?.text) return;
     this.texts.push({ text, at });
@@ -40,22 +53,18 @@ export class RecentTexts {
       this.attempt = undefined;
   }
 
-  /**
-   * Records the text of a document that isn't dirty. VS Code reports a first edit that way too, and
-   * that edit can be an on-save action, so the text before it is kept.
-   */
-  onClean(text: string, at = performance.now()): void {
-    if (text === this.texts.at(-1)?.text) return;
-    const isRestored = text === this.attempt?.typed;
-    this.texts.splice(0, this.texts.length - (isRestored ? 0 : 1));
-    this.texts.push({ text, at });
+  /** Records a text that came from the server. */
+  onRead(text: string): void {
+    if (text === this.latest) return;
+    this.texts.splice(0, this.texts.length, { text, at: 0 });
     this.attempt = undefined;
   }
 
-  /** Records the text that the user tried to save, after the on-save actions have run. */
+  /** Records the text that the user tried to save, which on-save actions have turned into the latest. */
   onAttempt(typed: string): void {
-    this.attempt = { typed, changed: this.texts.at(-1)?.text ?? typed };
-    this.attempts = [...this.attempts, this.attempt].slice(-MAX_TEXTS);
+    this.attempt = { typed, changed: this.latest };
+    const others = this.attempts.filter(({ changed }) => changed !== this.latest);
+    this.attempts = [...others, this.attempt].slice(-MAX_TEXTS);
   }
 
   /** Call after recording a text from Undo or Redo. On-save changes that came back weren't typed. */
@@ -90,8 +99,4 @@ export class RecentTexts {
 
 function countFinalNewlines(text: string): number {
   return text.slice(text.trimEnd().length).split('\n').length - 1;
-}
-
-function equalsIgnoringWhitespace(a: string, b: string): boolean {
-  return a.replace(/\s+/g, '') === b.replace(/\s+/g, '');
 }

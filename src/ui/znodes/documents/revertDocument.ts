@@ -11,10 +11,7 @@ const RETRY_MS = 100;
  * to activate it, this happens when the user returns.
  * Text that they type meanwhile is never discarded.
  */
-export async function revertDocument(
-  uri: vscode.Uri,
-  { mayActivate = mayTakeFocus() } = {},
-): Promise<void> {
+export async function revertDocument(uri: vscode.Uri): Promise<void> {
   const { window, commands } = vscode;
   const document = findDocument(uri);
   const version = document?.version;
@@ -29,7 +26,7 @@ export async function revertDocument(
       if (isUnreverted()) await commands.executeCommand('workbench.action.files.revert');
     }
   };
-  if (!isActive() && mayActivate) await window.showTextDocument(uri);
+  if (!isActive() && mayTakeFocus()) await window.showTextDocument(uri);
   if (isActive()) return revert();
   if (!document) return;
   const listener = window.onDidChangeActiveTextEditor(() => {

@@ -54,6 +54,13 @@ describe('the text before on-save actions', () => {
     expect(recent.asTyped({ ...NOTHING, finalLineEnd: true }, 1_500)).toBe('a\n');
   });
 
+  test('keeps whitespace that is known to be typed, however recent', () => {
+    const recent = after('a', 'a ');
+    recent.onTyped();
+    recent.onChange('a \n');
+    expect(recent.asTyped({ ...NOTHING, formatting: true })).toBe('a ');
+  });
+
   test('leaves out a trailing space that the user deleted', () => {
     const recent = new RecentTexts('secret ');
     recent.onChange('secret', 1_000);
@@ -62,7 +69,7 @@ describe('the text before on-save actions', () => {
 
   test('excludes a newline that was inserted into an unedited document', () => {
     const recent = new RecentTexts('30s');
-    recent.onClean('30s\n', 1_000);
+    recent.onChange('30s\n', 1_000);
     expect(recent.asTyped({ ...NOTHING, finalLineEnd: true }, 1_010)).toBe('30s');
   });
 
@@ -70,7 +77,7 @@ describe('the text before on-save actions', () => {
     const recent = after('', '[1]', '[ 1 ]');
     recent.onAttempt('[1]');
     for (const text of ['[ 1 ]', '[1]']) {
-      recent.onClean(text, 1_000);
+      recent.onRead(text);
       expect(recent.asTyped({ ...NOTHING, formatting: true }, 1_010)).toBe('[1]');
     }
   });
@@ -102,8 +109,8 @@ test.each([
   const recent = new RecentTexts('2');
   recent.onChange('2\n', 0);
   recent.onAttempt('2');
-  recent.onClean('2', 0);
-  recent.onClean('2\n', 0);
+  recent.onRead('2');
+  recent.onChange('2\n', 0);
   if (cause === 'Undo') recent.onUndo();
   const onSave = {
     finalLineEnd: true,
