@@ -39,9 +39,10 @@ describe('--file and --output', () => {
     async (hex) => {
       await writeFile(at('in'), hex, 'hex');
       await client.create(path(`/set${hex}`), bytes('old'));
+      const flags = ['--file', at('in'), ...(hex.startsWith('fffe') ? ['--force'] : [])];
       for (const command of ['create', 'set']) {
         const znode = `/${command}${hex}`;
-        expect(await zkw(command, address, znode, '--file', at('in'))).toMatchObject({ code: 0 });
+        expect(await zkw(command, address, znode, ...flags)).toMatchObject({ code: 0 });
         expect(Buffer.from((await client.getData(path(znode))).data).toString('hex')).toBe(hex);
         expect(await zkw('get', address, znode, '-o', at('out'))).toEqual(SILENT);
         expect(await readFile(at('out'), 'hex')).toBe(hex);
