@@ -69,7 +69,11 @@ const Field = ({ name, label, hint = label }: FieldProps) => (
     placeholder={hint}
     spellcheck={false}
     value={form[name]}
-    onFocus={name === 'replacement' ? searchOnce : undefined}
+    onFocus={({ currentTarget, relatedTarget }) => {
+      // Tab selects the text of an input, but not that of a text area.
+      if (relatedTarget) currentTarget.select();
+      if (name === 'replacement') searchOnce();
+    }}
     onInput={({ currentTarget }) => {
       update({ [name]: currentTarget.value });
       if (name === 'replacement') postReplacement('preview');

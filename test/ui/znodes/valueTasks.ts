@@ -107,6 +107,10 @@ export const valueTasks = (scene: () => Scene) =>
       await form.getByRole('textbox', { name: 'Search' }).and(form.locator(':focus')).waitFor();
       await paste('a=1\nb=2');
       await page.keyboard.press('Tab');
+      // Tab selects an earlier replacement, so that the paste replaces it.
+      await page.keyboard.type('earlier');
+      await page.keyboard.press('Shift+Tab');
+      await page.keyboard.press('Tab');
       await paste('# new\nc=3');
       await page.keyboard.press('Enter');
       await form.getByText('1 znode will change.').waitFor();
