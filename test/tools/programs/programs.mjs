@@ -203,7 +203,7 @@ export const PROGRAMS = {
   OpenSSL: {
     find: onPath('openssl'),
     debian: 'openssl',
-    usedBy: ['tlsFiles', 'tools/ssh', 'planCertificates'],
+    usedBy: ['tlsFiles', 'tools/ssh', 'planCertificates.test'],
   },
   'MIT Kerberos': {
     // The tests compile the `kerberos` module.
