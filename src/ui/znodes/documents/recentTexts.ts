@@ -18,6 +18,8 @@ const MAX_TEXTS = 5;
 
 /** Maximum delay between an on-save action and the will-save event. Older changes were typed. */
 const SAVE_ACTION_WINDOW_MS = 250;
+/** The same for a newline that no key inserted, which may wait for a remote window's round trips. */
+const UNTYPED_WINDOW_MS = 2_000;
 
 /**
  * Keeps a document's latest texts to recover what the user typed. VS Code may fire the will-save
@@ -30,6 +32,8 @@ export class RecentTexts {
   private attempt: Attempt | undefined;
   /** The latest attempts, whose on-save changes are still in the editor's undo history. */
   private attempts: readonly Attempt[] = [];
+  /** When a final newline appeared without a key, if the user has typed in front of it since. */
+  private untypedNewlineAt: number | undefined;
 
   constructor(text: string) {
     this.texts.push({ text, at: 0 });
@@ -41,11 +45,15 @@ export class RecentTexts {
 
   /** Call if the latest change was the user's, so that it is never taken for an on-save action. */
   onTyped(): void {
+    const untyped = this.texts.slice(0, -1);
+    const added = untyped.findLast(({ text }, i) => isNewlineAdded(untyped[i - 1]?.text, text));
+    if (added && countFinalNewlines(this.latest) === 1) this.untypedNewlineAt = added.at;
     this.texts.splice(0, this.texts.length - 1);
   }
 
   onChange(text: string, at = performance.now()): void {
     if (text === this.texts.at(-1)?.text) return;
+    if (countFinalNewlines(text) !== 1) this.untypedNewlineAt = undefined;
     this.texts.push({ text, at });
     if (this.texts.length > MAX_TEXTS) this.texts.shift();
     // Once the user edits the end of the text, its newlines are theirs.
@@ -58,6 +66,7 @@ export class RecentTexts {
     if (text === this.latest) return;
     this.texts.splice(0, this.texts.length, { text, at: 0 });
     this.attempt = undefined;
+    this.untypedNewlineAt = undefined;
   }
 
   /** Records the text that the user tried to save, which on-save actions have turned into the latest. */
@@ -78,7 +87,9 @@ export class RecentTexts {
     const { typed = '', changed } = this.attempt ?? {};
     if (this.texts.at(-1)?.text === changed) return typed;
     const text = this.undoActions(onSave, now);
-    const hasAddedNewline = changed && countFinalNewlines(changed) > countFinalNewlines(typed);
+    const isLeftOver = !!changed && countFinalNewlines(changed) > countFinalNewlines(typed);
+    const age = now - (this.untypedNewlineAt ?? -Infinity);
+    const hasAddedNewline = isLeftOver || (onSave.finalLineEnd && age < UNTYPED_WINDOW_MS);
     return hasAddedNewline ? text.replace(/\r?\n$/, '') : text;
   }
 
@@ -95,6 +106,10 @@ export class RecentTexts {
     }
     return text;
   }
+}
+
+function isNewlineAdded(before: string | undefined, after: string): boolean {
+  return before !== after && before === after.replace(/\r?\n$/, '');
 }
 
 function countFinalNewlines(text: string): number {

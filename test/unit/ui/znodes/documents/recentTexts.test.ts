@@ -120,3 +120,15 @@ test.each([
   };
   expect(recent.asTyped(onSave, 1000)).toBe(expected);
 });
+
+test.each([
+  { by: 'an on-save action', isTyped: false, expected: 'abc' },
+  { by: 'the user', isTyped: true, expected: 'abc\n' },
+])('knows that $by added the final newline, even if a key follows', ({ isTyped, expected }) => {
+  const recent = new RecentTexts('ab');
+  recent.onChange('ab\n', 1_000);
+  if (isTyped) recent.onTyped();
+  recent.onChange('abc\n', 1_020);
+  recent.onTyped();
+  expect(recent.asTyped({ ...NOTHING, finalLineEnd: true }, 1_400)).toBe(expected);
+});
