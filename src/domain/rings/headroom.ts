@@ -75,7 +75,7 @@ export interface UnknownHeadroom {
   readonly reason: 'needsKeys' | 'tooLarge';
 }
 
-/** What decides whether a ring's shares are its servers' loads. */
+/** The conditions that decide whether a ring's shares are its servers' loads. */
 export interface HeadroomConditions {
   readonly preset: Preset;
   readonly servers: readonly Server[];

@@ -120,7 +120,7 @@ export function describeWarning(kind: WarningKind, names: string): string {
       return l10n.t('Access gets wider: more users gain access to {0}.', names);
     case 'aclOpen':
       return l10n.t(
-        'Anyone will have access to {0}: a copy keeps the original’s ACL, even below a protected parent.',
+        'Anyone will have access to {0}, and to any open znodes below: a copy keeps the original’s ACL, even below a protected parent.',
         names,
       );
     case 'aclRestricted':

@@ -19,7 +19,7 @@ interface Edit {
  * those at the end. This class recovers them from the clipboard, and keeps them through later edits.
  */
 export class TypedValue {
-  /** What the box shows. */
+  /** The text in the box. */
   text: string;
   private breaks: Breaks = new Map();
   private readonly edits: Edit[] = [];
