@@ -39,6 +39,8 @@ class FakeBox {
 
   show(): void {
     if (!this.isOpen) focused.push('box');
+    // VS Code shows only one box at a time.
+    for (const other of boxes) other.isOpen = false;
     this.isOpen = true;
     boxes.unshift(this);
   }
@@ -262,4 +264,19 @@ it.each([
   await pass(400);
   expect(boxes.map(({ isOpen }) => isOpen)).toEqual([true, false]);
   expect(boxes[0]?.value).toBe(passed);
+});
+
+it('takes another Enter if keys reached the previous box after it was replaced', async () => {
+  const onAnswer = vi.fn(() => Promise.resolve());
+  void command(ask, ask, onAnswer);
+  await type('name\n');
+  await pass(0);
+  const [, previous] = boxes;
+  if (previous) previous.value += '1';
+  await type('23\n');
+  await pass(0);
+  expect(onAnswer).not.toHaveBeenCalled();
+  await type('\n');
+  await pass(0);
+  expect(onAnswer).toHaveBeenCalledOnce();
 });
