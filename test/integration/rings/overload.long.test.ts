@@ -25,7 +25,7 @@ const PATHS = Array.from({ length: 5 * REQUESTS }, () => random.pick(KEYS) ?? ''
 interface Proxy {
   configure(addresses: readonly string[], directory: string): string;
   command(file: string, directory: string): string[];
-  /** What the log says once the proxy avoids a dead server. nginx just retries each request. */
+  /** The log message once the proxy avoids a dead server. nginx just retries each request. */
   readonly ejection?: string;
 }
 
@@ -74,7 +74,7 @@ interface Answer {
 }
 
 interface RunningPool {
-  /** What `zkw` says about the file that the proxy runs. */
+  /** The answer of `zkw` for the file that the proxy runs. */
   readonly answer: Answer;
   readonly kill: (address: string) => Promise<void>;
   readonly measure: () => Promise<MeasuredLoad[]>;

@@ -1,6 +1,6 @@
 import { equalsIgnoringWhitespace, findSaveChanges } from '../../../domain/znodes/saveChanges';
 
-/** What is known about a document since VS Code announced its save. */
+/** The state of a document since VS Code announced its save. */
 export interface SinceAnnouncement {
   /** The document's text at the announcement. */
   readonly shown: string;
