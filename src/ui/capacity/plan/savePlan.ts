@@ -18,7 +18,7 @@ import { planFolders } from './planFiles';
 import { findFreePlanPath } from './wizard/fileName';
 
 /**
- * Save as Plan*: writes a plan for a running ensemble to a new file, and offers to open it.
+ * *Save as Plan*: writes a plan for a running ensemble to a new file, and offers to open it.
  * @throws `UserError` if the connection is closed
  * @throws `Canceled` if the user chooses no file or cancels the measurement
  */
