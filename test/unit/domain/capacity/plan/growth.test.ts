@@ -255,17 +255,17 @@ describe('a setting', SLOW, () => {
     const { cores, disk, network } = evaluated.computed.sizing.machine;
     const { clientsPerAddress, tls } = evaluated.input.ensemble;
     const heapBytes = MIB * read(/^ZK_SERVER_HEAP=(\d+)/m);
-    const { goals, sizing, design, load } = evaluate(
-      inputWith(times(draft, factor), {
-        growthPerYear: 0,
-        cores: cores.size,
-        diskBytes: disk.size,
-        networkBytesPerSecond: network.size,
-        heapBytes,
-        snapCount: read(/^snapCount=(\d+)/m, 100_000),
-        globalOutstandingLimit: read(/^globalOutstandingLimit=(\d+)/m, 1000),
-      }),
-    ) as Evaluation;
+    const input = inputWith(times(draft, factor), {
+      growthPerYear: 0,
+      diskBytes: disk.size,
+      networkBytesPerSecond: network.size,
+      heapBytes,
+      snapCount: read(/^snapCount=(\d+)/m, 100_000),
+      globalOutstandingLimit: read(/^globalOutstandingLimit=(\d+)/m, 1000),
+    });
+    // An extreme load gets more cores than a plan may state, so they bypass the validation.
+    const ensemble = { ...input.ensemble, cores: cores.size };
+    const { goals, sizing, design, load } = evaluate({ ...input, ensemble }) as Evaluation;
     const misses = (goal: string) => goals.some(({ name, isMet }) => name === goal && !isMet);
     const { followerStartMs, neededSessionMs } = sizing.timeouts;
     const exceeds: Record<SettingName, boolean> = {
