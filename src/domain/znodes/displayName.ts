@@ -2,6 +2,7 @@ import * as l10n from '../../base/l10n';
 import { commaList } from '../common/joinText';
 import { formatCount } from '../common/numbers';
 import { parseSequence } from './names';
+import { parseUrlName } from './urlName';
 import { maskNames } from './values/secrets';
 import { decodeName, escapeDeceptive } from './visibleText';
 
@@ -47,9 +48,9 @@ export function readableName(name: string): string {
  * `dubbo://10.0.0.7:20880`, without any user name and password.
  */
 export function shortName(name: string): string {
-  const readable = readableName(name);
-  const [, scheme, host] = /^([\w+.-]+:\/\/)(?:[^/?]*@)?([^/?]+)/.exec(readable) ?? [];
-  return shorten(scheme === undefined ? readable : scheme + (host ?? ''), TAB_LENGTH);
+  const url = parseUrlName(name);
+  const readable = url ? escapeDeceptive(`${url.scheme}://${url.address}`) : readableName(name);
+  return shorten(readable, TAB_LENGTH);
 }
 
 /** Formats a path for a link. Percent-encoded names are decoded and shortened, as in `shortName`. */

@@ -3,7 +3,10 @@ import { decodeName, escapeDeceptive } from './visibleText';
 /** A znode name that is a percent-encoded URL, as Dubbo and SOFA-RPC register them. */
 export interface UrlName {
   readonly scheme: string;
-  /** `host:port`, or only the host for a consumer. Excludes any user name and password. */
+  /**
+   * `host:port`, or only the host for a consumer. Excludes any user name and password. If those
+   * can't be told from the rest, this is `HIDDEN_ADDRESS`, and the path and parameters are empty.
+   */
   readonly address: string;
   /** Empty, or starts with a slash. */
   readonly path: string;
@@ -15,6 +18,7 @@ export interface UrlName {
 
 /** Real names are under 4 KiB, but ZooKeeper limits names only by packet size. */
 export const MAX_URL_LENGTH = 64 << 10;
+export const HIDDEN_ADDRESS = '•••';
 const URL_PARTS = /^([a-z][\w.+-]*):\/\/(?:[^/?]*@)?([^@/?]+)(\/[^?]*)?(?:\?(.*))?$/is;
 
 /** Returns undefined if the name is not an encoded URL. The parts are not escaped for display. */
@@ -25,7 +29,13 @@ export function parseUrlName(name: string): UrlName | undefined {
     if (scheme === undefined || address === undefined) return undefined;
 
     const pairs = (query ?? '').split('&').filter((pair) => pair !== '');
-    return { scheme, address, path, parameters: toParameters(pairs), pairs };
+    const parameters = toParameters(pairs);
+    // An `@` in the path or in a key means that a password contains a `/` or a `?`.
+    if ([path, ...parameters.keys()].some((part) => part.includes('@'))) {
+      return { scheme, address: HIDDEN_ADDRESS, path: '', parameters: new Map(), pairs: [] };
+    }
+
+    return { scheme, address, path, parameters, pairs };
   } catch {
     return undefined; // malformed percent-encoding
   }

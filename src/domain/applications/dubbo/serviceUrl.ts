@@ -1,6 +1,6 @@
 import * as l10n from '../../../base/l10n';
 import { invalid, type Result } from '../../common/problem';
-import { MAX_URL_LENGTH, parseUrlName } from '../../znodes/urlName';
+import { HIDDEN_ADDRESS, MAX_URL_LENGTH, parseUrlName } from '../../znodes/urlName';
 import { decodeName } from '../../znodes/visibleText';
 
 /** A provider, consumer or override rule, whose znode name is its percent-encoded URL. */
@@ -27,7 +27,9 @@ export function parseServiceUrl(name: string): Result<ServiceUrl> {
 
   const url = parseUrlName(name);
   const [, v6, host = v6, port] = HOST_AND_PORT.exec(url?.address ?? ':') ?? [];
-  if (!url || host === undefined) return invalid(l10n.t('not a URL with host and port'));
+  if (!url || host === undefined || host === HIDDEN_ADDRESS) {
+    return invalid(l10n.t('not a URL with host and port'));
+  }
 
   // Dubbo treats an empty parameter as an absent one.
   const parameters = new Map([...url.parameters].filter(([, value]) => value !== ''));

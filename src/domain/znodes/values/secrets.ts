@@ -1,4 +1,4 @@
-import { formatUrlBase, parseUrlName } from '../urlName';
+import { formatUrlBase, HIDDEN_ADDRESS, parseUrlName } from '../urlName';
 import { decodeName, escapeDeceptive } from '../visibleText';
 
 /** Terms that suggest a credential anywhere in a word, as in `dbpassword`. */
@@ -96,8 +96,7 @@ function maskName(name: string): string {
 /** Decodes a name without its credentials. Undefined if they can't be told from the rest. */
 function maskUrl(name: string): string | undefined {
   const url = parseUrlName(name);
-  // An `@` out of place means that a password contains a delimiter.
-  if (!url || [url.path, ...url.parameters.keys()].join().includes('@')) return undefined;
+  if (!url || url.address === HIDDEN_ADDRESS) return undefined;
 
   const pairs = url.pairs.map((pair) =>
     pair.replace(/^([^=]*)=(.*)$/s, (_, key: string, value: string) => maskParameter(key, value)),
