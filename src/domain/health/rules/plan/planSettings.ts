@@ -240,16 +240,17 @@ function heapSetting({ evaluated, written }: PlanObservations): Setting {
   const { size, isStated, needed, recommended } = evaluated.computed.sizing.machine.heap;
   const isEnough = (actual: number): boolean => actual >= (1 - HEAP_SLACK) * needed;
   const inFile = written?.heap && isEnough(written.heap.value) ? written.heap : undefined;
-  // If the plan's own heap is too small, compare the servers with the recommended size.
-  const expected = inFile ?? { value: size < needed ? recommended : size };
-  // Unless the plan or a file states a size, it is only a recommendation.
-  const exact = inFile?.value ?? (isStated ? size : undefined);
+  const isPlanEnough = size >= needed;
+  const expected = inFile ?? { value: isPlanEnough ? size : recommended };
+  // Servers must match a size that a file or the plan states. A recommendation is only a hint.
+  const mustMatch = inFile !== undefined || (isStated && isPlanEnough);
+  const matches = (actual: number): boolean =>
+    Math.abs(actual - expected.value) <= HEAP_SLACK * expected.value;
   return {
     name: l10n.t('The heap'),
     expected,
     read: (details) => details?.heapBytes,
-    isSame: (actual) =>
-      isEnough(actual) && (exact === undefined || Math.abs(actual - exact) <= HEAP_SLACK * exact),
+    isSame: (actual) => isEnough(actual) && (!mustMatch || matches(actual)),
     isTooSmall: (actual) => !isEnough(actual),
     reason: l10n.t('at least {0}', bytes(needed, 2)),
     line: `-Xmx${Math.floor(expected.value / MIB)}m`,

@@ -101,6 +101,20 @@ describe('the plan rules', () => {
     });
   });
 
+  it('accept the recommended heap in place of a stated one that is too small', () => {
+    const plan = planFor({ ...LOAD, znodes: 1e6 }, { voters: 3, heapBytes: 256 * MIB });
+    const { recommended } = evaluateOrThrow(plan).computed.sizing.machine.heap;
+    const findHeapFindings = (heapBytes: number) =>
+      withSettings({}, { heapBytes }, plan).findings.filter(({ title, evidence }) =>
+        `${title} ${evidence}`.includes('The heap is'),
+      );
+
+    expect(findHeapFindings(256 * MIB)).toMatchObject([
+      { remedy: [{ command: `-Xmx${recommended / MIB}m` }] },
+    ]);
+    expect(findHeapFindings(recommended)).toEqual([]);
+  });
+
   it('offer no voter count that fails what the plan must survive', () => {
     const plan = planFor(LOAD, { survives: 'failureDuringMaintenance' });
     const [size] = withSettings({}, {}, plan).findings;
