@@ -141,7 +141,7 @@ describe('a local ensemble', () => {
   }
 
   async function modes(): Promise<(string | undefined)[]> {
-    const statuses = await Promise.all(ports.map(({ client }) => queryLocalStatus(client, signal)));
+    const statuses = await Promise.all(ports.map(({ client }) => queryLocalStatus(client)));
     return statuses.map((status) => status?.mode);
   }
 

@@ -300,8 +300,7 @@ export const localResize = (scene: () => Pick<Scene, 'workbench'>) =>
       const writePlan = (voters: number) =>
         writeFile(file('resize.zkplan.json'), JSON.stringify({ version: 2, ensemble: { voters } }));
       const countServing = async (): Promise<number> => {
-        const signal = AbortSignal.timeout(10_000);
-        const all = [0, 1, 2, 3, 4].map((at) => queryLocalStatus(21_811 + at, signal));
+        const all = [0, 1, 2, 3, 4].map((at) => queryLocalStatus(21_811 + at));
         return (await Promise.all(all)).filter((status) => status?.mode).length;
       };
 

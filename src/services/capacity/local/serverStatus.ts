@@ -18,11 +18,8 @@ const TIMEOUT_MS = 5_000;
 /**
  * Queries a local server with `srvr` and `conf`. Returns undefined if no ZooKeeper server responds.
  */
-export async function queryLocalStatus(
-  port: number,
-  signal: AbortSignal,
-): Promise<LocalServerStatus | undefined> {
-  const options = { signal, timeoutMs: TIMEOUT_MS };
+export async function queryLocalStatus(port: number): Promise<LocalServerStatus | undefined> {
+  const options = { timeoutMs: TIMEOUT_MS };
   try {
     const report = parseSrvr(await sendFourLetterWord('127.0.0.1', port, 'srvr', options));
     if (report === undefined) return undefined;

@@ -177,7 +177,7 @@ test('waits for a slow local server instead of reporting it as absent', async ()
     vi.advanceTimersByTime(4_000);
     socket.end('Zookeeper version: 3.8.0\nMode: leader\n');
   });
-  const status = await queryLocalStatus(busy.port, new AbortController().signal);
+  const status = await queryLocalStatus(busy.port);
   expect(status).toMatchObject({ mode: 'leader' });
 });
 

@@ -21,9 +21,9 @@ export interface LocalStartContext extends ChoiceContext, Pick<Services, 'withPr
   readonly run: (process: LocalProcess) => Promise<number | undefined>;
   /**
    * Queries the status of the ZooKeeper server on a loopback port. Resolves to undefined if there
-   * is none.
+   * is none, or if it doesn't answer within a few seconds.
    */
-  readonly ask: (port: number, signal: AbortSignal) => Promise<LocalServerStatus | undefined>;
+  readonly ask: (port: number) => Promise<LocalServerStatus | undefined>;
   /** The newest zxid in a server's data files, or -1 if it has no data. */
   readonly newestZxid: (server: LocalServer) => Promise<bigint>;
 }
@@ -72,9 +72,8 @@ async function stopOutdatedServers(
   starts: readonly ServerLaunch[],
   { ui, running, ask }: LocalStartContext,
 ): Promise<readonly ServerLaunch[]> {
-  const signal = AbortSignal.timeout(TIMEOUT_MS);
   const isReady = async ({ server }: ServerLaunch): Promise<boolean> => {
-    const status = await ask(server.port, signal);
+    const status = await ask(server.port);
     return status !== undefined && matchesConfig(status, server);
   };
 
@@ -103,7 +102,7 @@ async function stopOutdatedServers(
   }
 
   for (const port of portsOf(starts.filter((start) => !ready.includes(start)))) {
-    if ((await ask(port, signal)) === undefined) continue;
+    if ((await ask(port)) === undefined) continue;
     throw new UserError(
       l10n.t(
         'Port {0} is in use by another ZooKeeper, or by this one with a different server list. Stop it, then start the ensemble again.',
@@ -178,7 +177,7 @@ async function waitUntilServing(
   report: ReportProgress,
 ): Promise<void> {
   for (;;) {
-    const statuses = await Promise.all(all.map((port) => ask(port, signal)));
+    const statuses = await Promise.all(all.map((port) => ask(port)));
     const count = countEnsembleMembers(statuses.map((status) => status?.mode));
     report(l10n.t('{0} of {1} servers', count, all.length), (100 * count) / all.length);
     if (count === all.length) return;
