@@ -12,7 +12,7 @@ import { TimeSlicer } from './timeSlicer';
 import { readTransaction } from './transaction';
 
 /**
- * The default `suggestSnapCount`. To skip more transactions than this, it is faster to load a later
+ * The default `snapCount`. To skip more transactions than this, it is faster to load a later
  * snapshot.
  */
 const MAX_REPLAY_DISTANCE = 100_000n;

@@ -9,7 +9,7 @@ export interface JournaledValues {
   readonly values: readonly SeenValue[];
   /** The znode's state after each of our changes. */
   readonly afterImages: readonly AfterImage[];
-  /** The revisions that we wrote and then undid, which removed their own entries. */
+  /** The revisions that we wrote and later undid. Undoing a change removes its journal entry. */
   readonly undone: readonly ValueVersion[];
 }
 

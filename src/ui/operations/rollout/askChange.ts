@@ -32,7 +32,8 @@ export async function askChange(
     value: id,
     isDead: status === 'down' || status === 'unknown',
   }));
-  // In an unfinished replacement, the new host already responds.
+  // Only a dead server can be replaced. But while the listing warns of an unfinished change, any
+  // server may be the one, because its new host already responds.
   const replaceable = rows.filter(({ isDead }) => !isLocal && (isDead || warning !== undefined));
 
   const add = async (): Promise<MemberRequest> => {

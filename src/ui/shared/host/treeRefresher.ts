@@ -141,8 +141,8 @@ export class TreeRefresher<Row> implements Disposable {
     }
   }
 
-  /** Call this from a `getChildren` that answers at once. */
-  markLoaded(row?: Row): void {
+  /** Call this from a `getChildren` that answers at once. Discards any result of a slow load. */
+  markAnswered(row?: Row): void {
     if (row && !this.rows) return;
     this.late.delete(this.acknowledge(row));
     // This answer is up to date. Drawing the same rows again could drop a click on a checkbox.

@@ -147,15 +147,18 @@ export class BusyQuickInput {
   }
 
   /**
-   * Call this right before another prompt replaces the quick input. In a remote window, it takes
-   * keys for another round trip, which `typedAhead` misses. Disposing it would hide them, so that
-   * is left to the result.
+   * Detects the keys that still arrive here after another prompt has replaced this quick input. In
+   * a remote window, that lasts for one round trip, and `typedAhead` misses those keys. Call this
+   * right before the replacement. The quick input then lives until the caller disposes the result.
    */
   watchLateKeys(): Disposable & { readonly wereTyped: () => boolean } {
     const { quickInput } = this;
-    const known = quickInput.value;
+    const valueBefore = quickInput.value;
     this.isRetained = true;
-    return { wereTyped: () => quickInput.value !== known, dispose: () => quickInput.dispose() };
+    return {
+      wereTyped: () => quickInput.value !== valueBefore,
+      dispose: () => quickInput.dispose(),
+    };
   }
 
   /** Closes the quick input as Escape would. */
@@ -258,9 +261,12 @@ export function findBusyQuickInput(): BusyQuickInput | undefined {
 }
 
 /**
- * Like `findBusyQuickInput`, but opens a quick input of this kind unless the command is late, or
- * its work has been accepted. Call it before the first request that a question follows;
- * `ui.progress` does.
+ * Like `findBusyQuickInput`, but opens a quick input of this kind if the command has no suitable
+ * one. Call it before the first request that a question follows; `ui.progress` does.
+ *
+ * Nothing opens if the command has already waited since the user's last action, because that would
+ * steal the focus. Nothing opens after the user has confirmed the work either, because closing the
+ * quick input would cancel that work.
  */
 export function openBusyQuickInput(
   kind: BusyQuickInput['kind'] = 'list',
@@ -268,8 +274,9 @@ export function openBusyQuickInput(
 ): BusyQuickInput | undefined {
   const context = currentCommandContext();
   const open = findBusyQuickInput();
-  const isFit = open && (open.suits(kind) || open.typed !== '');
-  if (isFit || !mayTakeFocus() || !context.allowsBusyQuickInput) return open;
+  // Replacing a quick input would lose what the user has typed into it.
+  const keepsOpenInput = open && (open.suits(kind) || open.typed !== '');
+  if (keepsOpenInput || !mayTakeFocus() || !context.allowsBusyQuickInput) return open;
 
   const quickInput =
     kind === 'input' ? vscode.window.createInputBox() : vscode.window.createQuickPick();

@@ -118,7 +118,7 @@ export class HistoryView<S>
   }
 
   getChildren(row?: HistoryViewRow<S>): HistoryViewRow<S>[] {
-    this.changed.markLoaded(row);
+    this.changed.markAnswered(row);
     if (row?.kind === 'action') return [];
 
     const rows = row ? childrenOf(row) : (this.content?.rows ?? []);

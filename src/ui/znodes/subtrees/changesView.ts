@@ -178,7 +178,7 @@ export class ChangesView extends DisposableOwner implements vscode.TreeDataProvi
   }
 
   getChildren(node?: ChangeNode): ChangeNode[] {
-    this.changed.markLoaded(node);
+    this.changed.markAnswered(node);
     if (node?.kind === 'group') return [...(this.groups.get(node.group) ?? [])];
     if (node) return [];
     return this.groupsShown.map((group) => ({ kind: 'group', group }));

@@ -141,7 +141,7 @@ export class ResultsView extends DisposableOwner implements vscode.TreeDataProvi
   }
 
   getChildren(node?: ResultNode): ResultNode[] {
-    this.changed.markLoaded(node);
+    this.changed.markAnswered(node);
     if (!node) return this.nodes;
     if (node.kind === 'match') return [];
     return node.found.inValue.map((match) => ({ kind: 'match', znode: node, match }));

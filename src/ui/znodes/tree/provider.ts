@@ -48,6 +48,10 @@ const CHILDREN_REFRESH_MS = 250;
  * VS Code loads one level at a time, and only a node's first load waits for the server. After that,
  * watches update the session's cache, `onZnodesChange` refreshes the nodes that changed, and
  * VS Code's requests are answered from the cache.
+ *
+ * The `refresher` must hear of every request for children, or it would repeat the refresh behind
+ * it. A request that waits for the server goes through `refresher.getChildren`, and any other is
+ * reported with `refresher.markAnswered`.
  */
 export class ConnectionsProvider implements vscode.TreeDataProvider<TreeNode>, Disposable {
   private readonly store = new DisposableStore();
@@ -101,7 +105,7 @@ export class ConnectionsProvider implements vscode.TreeDataProvider<TreeNode>, D
     // The top level, folders and closed connections have no branch, and need no server.
     const branch = isBranch(node) ? this.branch(node) : undefined;
     if (!isBranch(node) || !branch) {
-      this.refresher.markLoaded(node);
+      this.refresher.markAnswered(node);
       if (!node) return this.listConnections('');
       return node.kind === 'folder' ? this.listConnections(node.name) : [];
     }
@@ -116,12 +120,13 @@ export class ConnectionsProvider implements vscode.TreeDataProvider<TreeNode>, D
       return children;
     };
 
-    // Unless a load is under way, the refresher must forget any result that it kept from a slow one.
-    if (!branch.isLoading) this.refresher.markLoaded(node);
+    // Marking also discards the result of an earlier, slow load, which may be outdated by now. So a
+    // request that will join a running load is not marked.
+    if (!branch.isLoading) this.refresher.markAnswered(node);
     if (branch.isListed) return listNow();
 
-    // The branch is new, collapsed or still loading. If the server is slow, the refresher shows a
-    // "Loading" row from `listNow` in the meantime.
+    // The branch is new, collapsed or still loading. If the server is slow, the refresher answers
+    // with a "Loading" row from `listNow`, and keeps the result for VS Code's next request.
     const loadAndList = (): Promise<TreeNode[]> => branch.watchAndList().then(listNow);
     return this.refresher.getChildren(node, loadAndList, listNow);
   }

@@ -11,7 +11,7 @@ import type { RuleFinding, RuleGap, RuleOutcome, RuleResult } from '../../../fin
 import { type EnsembleActivity, estimateFsyncMs } from '../../monitoring/activity';
 import { describeUnchecked } from '../../monitoring/coverage';
 import { modelEnsemble } from '../../monitoring/ensembleModel';
-import { hasAllMembers } from '../../monitoring/ensembleSample';
+import { type EnsembleSample, hasAllMembers } from '../../monitoring/ensembleSample';
 import type { ServerDetails, ServerObservations } from '../../monitoring/observations';
 import { memberAddresses, nameServers } from '../../monitoring/serverNames';
 import { detailObstacle, findGaps, metricObstacle, numericSetting } from '../server/gaps';
@@ -107,13 +107,17 @@ export function planDiffers(observations: PlanObservations): RuleOutcome[] {
   return [...findings, ...fsyncGaps, ...findSettingGaps(observations)];
 }
 
+/** Whether the numbers of voters and observers were read, or the sample has every member. */
+const isMembershipKnown = (sample: EnsembleSample): boolean =>
+  sample.configured !== undefined || hasAllMembers(sample);
+
 function findSettingGaps(observations: PlanObservations): RuleGap[] {
   const { details, samples } = observations;
   const gaps = findGaps(observations, l10n.t('Planned settings'), ({ address }) =>
     detailObstacle(details.get(address), 'conf'),
   );
   const sample = samples.at(-1);
-  if (sample && (sample.configured ?? hasAllMembers(sample))) return gaps;
+  if (sample && isMembershipKnown(sample)) return gaps;
 
   const reason = l10n.t('The voters, groups or weights could not be read.');
   return [...gaps, { subject: l10n.t('Number of servers'), reason }];
@@ -131,7 +135,7 @@ export function compareMembers({
   evaluated,
 }: Pick<PlanObservations, 'samples' | 'evaluated'>): Difference[] {
   const sample = samples.at(-1);
-  if (!sample || !(sample.configured ?? hasAllMembers(sample))) return [];
+  if (!sample || !isMembershipKnown(sample)) return [];
 
   const planned = evaluated.computed.design.topology;
   const { voters, observers } = modelEnsemble(sample);
@@ -210,6 +214,7 @@ function listKeys({ evaluated, written }: PlanObservations): Setting[] {
   const tests: Readonly<Record<string, Setting['isTooSmall']>> = {
     maxClientCnxns: (actual) => actual > 0 && actual < connectionsPerAddress,
     maxSessionTimeout: (actual) => actual < evaluated.computed.load.shortestSessionMs,
+    // A plan asks for the usual time even if its data needs far less, so only more is a real need.
     initLimit: (actual, tickTime = timeouts.tickTime) =>
       neededInitMs > USUAL_INIT_MS && actual * tickTime < neededInitMs,
   };

@@ -30,14 +30,19 @@ function isOverloaded(step: CounterStep): boolean {
   return isQueued && (latencyMs(step) ?? Infinity) >= OVERLOAD.latencyMs;
 }
 
-/**
- * Whether requests are known to be slow. Without timings, Little's law estimates the wait as the
- * queue's length divided by the rate of replies.
- */
-const isProven = ({ before, after }: CounterStep): boolean =>
-  after.totals.reads !== undefined ||
-  (after.totals.packetsSent ?? Infinity) - (before.totals.packetsSent ?? 0) <
-    ((after.gauges.outstanding ?? 0) * (after.at - before.at)) / OVERLOAD.latencyMs;
+/** Whether an overloaded server's requests are known to be slow, and not merely numerous. */
+function isKnownToBeSlow({ before, after }: CounterStep): boolean {
+  // If the server reports timings, `isOverloaded` has already judged them.
+  const hasTimings = after.totals.reads !== undefined;
+  if (hasTimings) return true;
+  if (after.totals.packetsSent === undefined) return false;
+
+  // By Little's law, the wait is the queue's length divided by the rate of replies.
+  const replies = after.totals.packetsSent - (before.totals.packetsSent ?? 0);
+  const repliesPerMs = replies / (after.at - before.at);
+  const estimatedWaitMs = (after.gauges.outstanding ?? 0) / repliesPerMs;
+  return estimatedWaitMs > OVERLOAD.latencyMs;
+}
 
 /** Reports servers that receive requests faster than they complete them. */
 export function overloaded(observations: ServerObservations): RuleOutcome[] {
@@ -61,7 +66,7 @@ export function overloaded(observations: ServerObservations): RuleOutcome[] {
   const slowest = Math.max(...busy.map(({ last }) => latencyMs(last) ?? 0));
   const hasSlowDisk = members.some((member) => findSlowFsyncMs(observations.samples, member));
   const finding: RuleFinding = {
-    severity: busy.some(({ last }) => isProven(last)) ? 'warning' : 'info',
+    severity: busy.some(({ last }) => isKnownToBeSlow(last)) ? 'warning' : 'info',
     title: l10n.t('Requests queue up on {0}', nameServers(members)),
     shortTitle: l10n.t('Overloaded'),
     evidence: sentences(
@@ -99,7 +104,9 @@ function findLargeReply(observations: ServerObservations, kind: 'list' | 'value'
     if (!read || read.bytes < MIN_READ_SHARE * size) return [];
 
     const isValue = size - read.bytes < VALUE_SLACK_BYTES;
-    const limit = bufferLimit(observations.maxBuffer, isValue ? size - VALUE_SLACK_BYTES : 0);
+    // A stored value proves that the limit is at least that large. A list can outgrow the limit.
+    const storedValueBytes = isValue ? size - VALUE_SLACK_BYTES : 0;
+    const limit = bufferLimit(observations.maxBuffer, storedValueBytes);
     if (size < BUFFER_WARNING * limit.bytes) return [];
     return isValue === (kind === 'value')
       ? [{ member, size, limit, top: `/${read.namespace}` }]

@@ -50,18 +50,27 @@ export async function findDestination(
   root: ConfigFolder,
 ): Promise<Destination> {
   const planFile = planPath.replace(/^.*\//, '');
-  const named = findPlanFolder(planPath, evaluated.input);
-  const other = await findOtherPlan(planFile, (paths) => readIn(root, named, paths));
-  // A copy of a plan gets its own folder, while a renamed plan keeps its files.
-  const isCopy =
-    other !== undefined &&
-    !/[/\\]/.test(other) &&
-    (await root.read([planPath.slice(0, -planFile.length) + other])).size > 0;
-  const folder = isCopy ? defaultFolder(planPath) : named;
+  const planFolder = findPlanFolder(planPath, evaluated.input);
+
+  // The files in that folder may have been written from another plan. If that plan still exists,
+  // this one is a copy, and gets its own folder. If it is gone, it was renamed, and keeps its files.
+  const otherPlanFile = await findOtherPlan(planFile, (paths) => readIn(root, planFolder, paths));
+  const isCopy = otherPlanFile !== undefined && (await hasSibling(root, planPath, otherPlanFile));
+  const folder = isCopy ? defaultFolder(planPath) : planFolder;
+
   const read = (paths: readonly string[]) => readIn(root, folder, paths);
   const name = (await findEnsembleName(read))?.name ?? defaultEnsembleName(planFile);
   const targets = new Set(await findTargets(evaluated, name, read));
   return { planPath, planFile, folder, shownFolder: root.describe(folder), name, targets, read };
+}
+
+/** Whether a file of this name exists next to the plan. */
+async function hasSibling(root: ConfigFolder, planPath: string, name: string): Promise<boolean> {
+  // The name comes from a file that anyone can edit, so it must not lead into another folder.
+  if (/[/\\]/.test(name)) return false;
+
+  const directory = planPath.slice(0, planPath.lastIndexOf('/') + 1);
+  return (await root.read([directory + name])).size > 0;
 }
 
 /** Compares a plan with its files. Returns undefined if it has none. */

@@ -24,7 +24,7 @@ export interface LocalStartContext extends ChoiceContext, Pick<Services, 'withPr
    * is none, or if it doesn't answer within a few seconds.
    */
   readonly ask: (port: number) => Promise<LocalServerStatus | undefined>;
-  /** The newest zxid in a server's data files, or -1 if it has no data. */
+  /** The highest zxid in the names of a server's data files, or -1 if it has no data. */
   readonly newestZxid: (server: LocalServer) => Promise<bigint>;
 }
 

@@ -25,9 +25,9 @@ describe('TreeRefresher', () => {
     });
     refresher.onDidFire((rows) => {
       fired.push({ rows: rows?.join(' ') ?? 'all', at: performance.now() });
-      if (isAnswering) for (const row of rows ?? [undefined]) refresher.markLoaded(row);
+      if (isAnswering) for (const row of rows ?? [undefined]) refresher.markAnswered(row);
     });
-    refresher.markLoaded();
+    refresher.markAnswered();
     await advance(1_000);
   });
   afterEach(() => {
@@ -112,7 +112,7 @@ describe('TreeRefresher', () => {
   });
 
   it.each([
-    ['a second request', () => refresher.markLoaded('a/app')],
+    ['a second request', () => refresher.markAnswered('a/app')],
     ['a queued refresh of its parent', () => refresher.markRendered('a')],
   ])('drops a result that crossed %s, and has it requested again', async (_, cross) => {
     const children = refresher.getChildren('a/app', after(100), standIn);
@@ -151,10 +151,10 @@ describe('TreeRefresher', () => {
 
     it('leaves it alone if it stayed open', async () => {
       void refresher.repeatIfDropped('a/app', expand);
-      refresher.markLoaded('a/app');
+      refresher.markAnswered('a/app');
       refresher.fire(['a']);
       isAnswering = false;
-      refresher.onDidFire((rows) => setTimeout(() => refresher.markLoaded(rows?.[0]), 10));
+      refresher.onDidFire((rows) => setTimeout(() => refresher.markAnswered(rows?.[0]), 10));
       await advance(10_000);
       expect(names()).toEqual(['a', 'a/app', 'a']);
       expect(expand).not.toHaveBeenCalled();
@@ -165,7 +165,7 @@ describe('TreeRefresher', () => {
       void refresher.repeatIfDropped('a/app', expand);
       // The provider reports the first load of a row with both calls.
       setTimeout(() => {
-        refresher.markLoaded('a/app');
+        refresher.markAnswered('a/app');
         void refresher.getChildren('a/app', after(40), standIn);
       }, ms);
       await advance(10_000);
@@ -180,9 +180,9 @@ describe('TreeRefresher', () => {
     const whole = new TreeRefresher<string>();
     const listener = vi.fn();
     whole.onDidFire(listener);
-    whole.markLoaded();
+    whole.markAnswered();
     whole.fire();
-    whole.markLoaded(row);
+    whole.markAnswered(row);
     await advance(1_000);
     expect(listener).toHaveBeenCalledTimes(count);
     whole.dispose();
@@ -195,7 +195,7 @@ describe('TreeRefresher', () => {
     unloaded.fire();
     await advance(1_000);
     expect(listener).not.toHaveBeenCalled();
-    unloaded.markLoaded();
+    unloaded.markAnswered();
     unloaded.fire();
     await advance(1_000);
     expect(listener).toHaveBeenCalledExactlyOnceWith(undefined);
