@@ -73,6 +73,8 @@ export const subtrees = (scene: () => Scene) =>
 
     /** Waits for the panel to close, because that moves the focus and dismisses a quick input. */
     const closeComparison = async (): Promise<void> => {
+      // Reading a notification opens the notification center, which can cover the button.
+      await workbench.notifications.hide();
       await workbench.pane('Changes').titleAction('Close Comparison');
       await workbench.page.locator('.part.panel').waitFor({ state: 'hidden' });
     };

@@ -311,6 +311,7 @@ export const tree = (scene: () => Scene, link: () => Proxy) =>
       const { quickInput } = workbench;
       const name = `needle-${'x'.repeat(90)}`;
       await kazoo.create(`/haystack/${name}`, 'found', { makepath: true });
+      await resetTree();
       await tree.click('Local', 'wide'); // selects the connection to search
       await workbench.run('ZooKeeper: Go to Znode…');
       await quickInput.title('Go to Znode: Local');
