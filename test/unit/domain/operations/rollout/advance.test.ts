@@ -237,6 +237,16 @@ describe('after a step, a rollout', () => {
     expect(effects.filter((effect) => effect === 'act restart 3')).toHaveLength(times);
   });
 
+  it('waits for a server that begins to sync while a question is open, but not before any step', () => {
+    const later = acting();
+    later.hold(next(restart(2)));
+    expect(later.hold(SYNCING)).toEqual([311, 'failed No.']);
+
+    const first = start();
+    first.feed();
+    expect(first.hold(SYNCING)).toEqual([5, 'failed No.']);
+  });
+
   it('does not repeat a step that had no effect', () => {
     const { feed, hold } = acting();
     expect(hold()).toEqual([2, 'authorize restart 1']);

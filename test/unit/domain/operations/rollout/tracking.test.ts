@@ -109,6 +109,16 @@ it('counts a server that it stopped as down, but only until it answers again', (
   expect(track(back, observe(silent(1))).state[0]?.status).toBe('unknown');
 });
 
+it('counts a server as restarted once it was started, but not once it was stopped', () => {
+  const down = observe(silent(1, 'closedPort'));
+  const stopped = track(begin({ action: 'stop', id: 1, label: '1' }), down);
+  expect(stopped).toMatchObject({ pendingAction: undefined, restartedIds: [] });
+
+  const starting = track(begin({ action: 'start', id: 1, label: '1', list }), down);
+  const started = track(starting, observe(restarted(1)));
+  expect(started).toMatchObject({ pendingAction: undefined, restartedIds: [1] });
+});
+
 it('completes a reconfig only once the leader has its list', () => {
   const two = toMembership('-vv');
   const before = begin({ action: 'reconfig', id: 1, label: '1', list: two });
