@@ -35,7 +35,7 @@ import {
   spanOf,
   stepsOf,
 } from './history';
-import { durationText } from './pauses';
+import { durationText, findPauses, mayDisconnectClients } from './pauses';
 import { readLogStep } from './quorum';
 
 const THREAD_FAILURES = 'unrecoverable_error_count';
@@ -258,6 +258,12 @@ const WAVE_MS = 1_500;
 
 const connectsOf = ({ totals }: ServerSample): number | undefined => totals.connects;
 
+/** Whether any server has been in a pause that disconnects clients, at this time or later. */
+const hasPausedSince = (observations: ServerObservations, since: number): boolean =>
+  currentMembers(observations)
+    .flatMap((member) => findPauses(recentSamples(observations), member))
+    .some((pause) => pause.at >= since && mayDisconnectClients(pause));
+
 /** Reports clients that keep opening sessions. They are gone too soon to be in any client list. */
 export function sessionStorm(observations: ServerObservations): RuleOutcome[] {
   // The sessions come in bursts, so one quiet sample doesn't end a storm.
@@ -283,6 +289,8 @@ export function sessionStorm(observations: ServerObservations): RuleOutcome[] {
   const spans = samples.slice(1).map(({ at }, index) => at - (samples[index]?.at ?? at));
   const highMs = sum(spans.filter((_, index) => (rates[index] ?? 0) >= SESSION_STORM));
   if (high.length < SUSTAINED_SAMPLES || highMs < Math.min(WAVE_MS, sum(spans))) return gaps;
+  // A pause has its own finding. Its clients move, and then replace the sessions that have expired.
+  if (hasPausedSince(observations, samples[0]?.at ?? 0)) return gaps;
 
   const finding: RuleFinding = {
     severity: 'warning',

@@ -138,6 +138,13 @@ function findSilences(samples: readonly EnsembleSample[], member: MemberSample):
   return pauses;
 }
 
+/** The shortest session timeout that a default server grants. */
+const MIN_TIMEOUT_MS = 4_000;
+
+/** Whether a pause may have been long enough to cost clients their connections or sessions. */
+export const mayDisconnectClients = ({ ms, kind }: Pause): boolean =>
+  kind !== 'measured' || ms >= MIN_TIMEOUT_MS / 2;
+
 export const pauseCause = (): string =>
   l10n.t('Possible causes: garbage collection, swapping, or a stalled or throttled host.');
 

@@ -25,6 +25,7 @@ import {
   durationText,
   describePause,
   findPauses,
+  mayDisconnectClients,
   type Pause,
   pauseCause,
   pauseRemedy,
@@ -41,8 +42,6 @@ interface Burst {
   readonly sessions: number;
 }
 
-/** The shortest session timeout that a default server grants. */
-const MIN_TIMEOUT_MS = 4_000;
 /** Few clients can keep a session alive with a shorter timeout. */
 const USABLE_TIMEOUT_MS = 1_000;
 const MAX_NAMED_CLIENTS = 3;
@@ -140,7 +139,7 @@ function findCulprit({ since, until }: Burst, observations: ServerObservations):
   return currentMembers(observations)
     .flatMap((member) => findPauses(samples, member))
     .filter(({ at, ms }) => at >= since - MASS_EXPIRY.withinMs && at - ms <= until)
-    .filter(({ ms, kind }) => kind !== 'measured' || ms >= MIN_TIMEOUT_MS / 2)
+    .filter(mayDisconnectClients)
     .sort((a, b) => Number(b.wasLeader) - Number(a.wasLeader) || b.ms - a.ms)[0];
 }
 

@@ -160,6 +160,19 @@ it('does not take one wave for a storm because it was sampled often', () => {
   expect(sampledAt(0, 500, 1_000, 1_500, 5_000)).toBe('warning');
 });
 
+it.each([
+  ['does not take the reconnections after a long pause for a storm', 15_000, 6, ''],
+  ['sees a storm that causes a short pause', 1_500, 6, 'warning'],
+  ['sees a storm that outlasts a long pause', 15_000, 12, 'warning'],
+])('%s', (_, pauseMs, sampleCount, severity) => {
+  const pause = { sum_jvm_pause_time_ms: 9 + pauseMs, max_jvm_pause_time_ms: pauseMs };
+  const seen = observeThree(sampleCount, (index, id) => ({
+    values: { connection_request_count: 40 * index, ...(id === 1 && index >= 2 && pause) },
+  }));
+  expect(grade('server-paused', seen)).toBe('warning');
+  expect(grade('session-storm', seen)).toBe(severity);
+});
+
 it('sees a stream of sessions that pauses for the last sample', () => {
   const seen = observeThree(5, (index) => ({
     values: { connection_request_count: 40 * Math.min(index, 3) },
