@@ -15,9 +15,14 @@ const roundNumbers = (now: number, max: number): number[] =>
 const above = (now: number, values: readonly number[]): number[] =>
   values.filter((value) => value > now);
 
-/** Starts at the recommended size, so that a failing plan names only one. */
-const fromRecommended = (now: number, values: readonly number[], recommended = 0): number[] =>
-  above(now || Infinity, [recommended, ...above(recommended, values)]);
+/**
+ * Starts at the recommended size, so that a failing plan names only one. A recommendation beyond
+ * all the values is ignored, because nobody can buy it.
+ */
+function fromRecommended(now: number, values: readonly number[], recommended = 0): number[] {
+  const first = recommended <= Math.max(...values) ? recommended : 0;
+  return above(now || Infinity, [first, ...above(first, values)]);
+}
 
 const counts = (now: number, max: number): number[] =>
   roundNumbers(now, max).filter(Number.isInteger);

@@ -203,6 +203,14 @@ describe('following advice settles it', { timeout: effort(30_000, 600_000) }, ()
       findNearestPlan(inputOf(document)).changes.map(({ input, to }) => [input, to]),
     );
 
+  test('the nearest plan asks for a disk that exists, even if the plan’s snapCount needs petabytes', () => {
+    const cause = { ...CAUSES['ensemble.snapCount'], 'ensemble.growthPerYear': 2, [DISK]: 1e8 };
+    expect(listChanges(enter({}, cause))).toEqual({
+      [DISK]: 600 * GIB,
+      'ensemble.snapCount': 8000,
+    });
+  });
+
   test.each(Object.entries(CAUSES))('the nearest plan’s %s', { tags: 'slow' }, (input, cause) => {
     expect(Object.keys(listChanges(enter({}, cause)))).toContain(input);
     assert(
