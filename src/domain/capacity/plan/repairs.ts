@@ -16,8 +16,8 @@ const above = (now: number, values: readonly number[]): number[] =>
   values.filter((value) => value > now);
 
 /**
- * Starts at the recommended size, so that a failing plan names only one. A recommendation beyond
- * all the values is ignored, because nobody can buy it.
+ * Lists the candidate sizes from the recommended one upward, so that a failing plan names only one
+ * size. A recommendation that exceeds the largest available size is ignored.
  */
 function fromRecommended(now: number, values: readonly number[], recommended = 0): number[] {
   const first = recommended <= Math.max(...values) ? recommended : 0;
