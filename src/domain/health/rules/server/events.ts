@@ -268,9 +268,10 @@ const hasPausedSince = (observations: ServerObservations, since: number): boolea
 export function sessionStorm(observations: ServerObservations): RuleOutcome[] {
   // The sessions come in bursts, so one quiet sample doesn't end a storm.
   const samples = recentSamples(observations).slice(-2 * SUSTAINED_SAMPLES - 1);
+  const subject = l10n.t('Session rate');
   const gaps = findGaps(
     observations,
-    l10n.t('Session rate'),
+    subject,
     (member) =>
       metricObstacle(member, connectsOf) ??
       sampleCountObstacle(observations, SUSTAINED_SAMPLES + 1),
@@ -289,8 +290,12 @@ export function sessionStorm(observations: ServerObservations): RuleOutcome[] {
   const spans = samples.slice(1).map(({ at }, index) => at - (samples[index]?.at ?? at));
   const highMs = sum(spans.filter((_, index) => (rates[index] ?? 0) >= SESSION_STORM));
   if (high.length < SUSTAINED_SAMPLES || highMs < Math.min(WAVE_MS, sum(spans))) return gaps;
-  // A pause has its own finding. Its clients move, and then replace the sessions that have expired.
-  if (hasPausedSince(observations, samples[0]?.at ?? 0)) return gaps;
+
+  // After a pause, clients move and then replace their expired sessions, which looks like a storm.
+  if (hasPausedSince(observations, samples[0]?.at ?? 0)) {
+    const reason = l10n.t('A server has paused, so its clients may only be reconnecting.');
+    return [{ subject, reason }, ...gaps];
+  }
 
   const finding: RuleFinding = {
     severity: 'warning',

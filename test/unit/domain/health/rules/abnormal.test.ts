@@ -6,7 +6,7 @@ import { readNamespaces } from '../../../../../src/domain/health/monitoring/samp
 import { judgeQuota } from '../../../../../src/domain/health/rules/tree/quotas';
 import { ROOT } from '../../../../../src/domain/znodes/path';
 import { electing, type Values } from '../monitoring/samples';
-import { detailsWith, findingsOf, observeThree, type Script } from './observations';
+import { detailsWith, findingsOf, observeThree, reasonsOf, type Script } from './observations';
 
 const grade = (rule: string, observations: ServerObservations): string =>
   findingsOf(rule, observations)
@@ -171,6 +171,10 @@ it.each([
   }));
   expect(grade('server-paused', seen)).toBe('warning');
   expect(grade('session-storm', seen)).toBe(severity);
+  // Without a finding, the rule has not passed: a real storm would look the same.
+  expect(reasonsOf('session-storm', seen)).toEqual(
+    severity ? [] : ['A server has paused, so its clients may only be reconnecting.'],
+  );
 });
 
 it('sees a stream of sessions that pauses for the last sample', () => {
