@@ -1,7 +1,7 @@
 import { afterAll, expect, test, vi } from 'vitest';
 import { PLACEHOLDER_LANGUAGE, SCHEME } from '../../../../../src/ui/shared/host/contributions';
+import { assignLanguages } from '../../../../../src/ui/znodes/documents/assignLanguages';
 import type { ZnodeFileSystem } from '../../../../../src/ui/znodes/documents/provider';
-import { assignLanguages } from '../../../../../src/ui/znodes/documents/registerDocuments';
 
 // Test files share a module cache, which must not keep the stand-ins.
 vi.hoisted(() => vi.resetModules());
