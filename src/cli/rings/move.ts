@@ -115,10 +115,10 @@ interface MovementReport extends ExplainedMovement {
 }
 
 /**
- * Prints the key movement between two placements. If keys are given, first prints each moved key
- * with its old and new server (tab-separated), then a blank line. Fails if the moved fraction
- * exceeds the limit; that fraction is based on the given keys, if any. An unknown movement exceeds
- * every limit.
+ * Prints the key movement between two placements. If given keys can measure it, the plain-text
+ * output starts with each moved key and its old and new server (tab-separated), then a blank line.
+ * Fails if the moved fraction exceeds the limit; that fraction is the measured one, if there is one.
+ * An unknown movement exceeds every limit.
  * @throws `UserError` if the keys are unreadable or invalid, or the list is empty with `--limit`
  */
 export async function printMovement(
@@ -126,17 +126,20 @@ export async function printMovement(
   after: Placement,
   options: MoveOptions,
 ): Promise<number> {
-  const { keys: path, json, markdown, limit } = options;
+  const { keys: keySource, json, markdown, limit } = options;
   let { state } = options;
+  // An access log may mix the requests of several pools. If it doesn't say which pool took each one,
+  // the answer holds only if this pool took them all, and must say so.
   const onLogWithoutPoolNames = (log: string): void => {
     state &&= withLogCondition(state, log);
   };
 
   for (const message of listNewWarnings(before, after)) printError(l10n.t('warning: {0}', message));
 
-  const canMeasure = path !== undefined && findKeyChange(before, after) !== 'input';
+  // If the placements hash different parts of a request, one key can't stand for both.
+  const canMeasure = keySource !== undefined && findKeyChange(before, after) !== 'input';
   const keyCount = canMeasure
-    ? await moveKeys(before, after, path, options, onLogWithoutPoolNames)
+    ? await moveKeys(before, after, keySource, options, onLogWithoutPoolNames)
     : undefined;
   if (state) printRingState(state);
 
@@ -225,7 +228,7 @@ const plain = (text: string): string => escapeMarkdown(singleLine(text));
 async function moveKeys(
   before: Placement,
   after: Placement,
-  path: GivenKeys,
+  keySource: GivenKeys,
   options: MoveOptions,
   onLogWithoutPoolNames: (name: string) => void,
 ): Promise<KeyCount> {
@@ -237,7 +240,7 @@ async function moveKeys(
   let keys = 0;
   let movedKeys = 0;
   let keyBytes = 0;
-  await readKeys(path, options, {
+  await readKeys(keySource, options, {
     placements: [before, after],
     onLogWithoutPoolNames,
     onKey: (line, key, count) => {

@@ -106,8 +106,8 @@ export interface KnownServer {
 /**
  * Determines which servers to query: the configured members at their client addresses, or the
  * servers in the connect string if there is no configuration.
- * A member with no configured client port uses the connect string's port. With TLS, all members do,
- * because the configuration lists only the plaintext port.
+ * A member with no configured client port uses the connect string's port. With TLS, so does every
+ * member whose address isn't in that string, because the configuration lists the plaintext port.
  * If the connect string has at least as many hosts as there are members but none of them match
  * (containers, tunnels), the members' own addresses are assumed to be unreachable and the connect
  * string is used.

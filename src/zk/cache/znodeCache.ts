@@ -155,7 +155,7 @@ export class ZnodeCache implements Disposable {
     return this.cacheEntries.get(path, kind)?.error;
   }
 
-  /** Reloads the cached entries of a subtree, even while paused. */
+  /** Reloads the cached entries of a subtree. While paused, it skips those that are being read. */
   refresh(path: ZPath = ROOT): void {
     for (const entry of this.cacheEntries.all()) {
       if (isWithin(entry.path, path)) this.dirty.add(entry);

@@ -1,3 +1,6 @@
+// When a plan misses a goal, `nearest.ts` searches for a similar plan that meets it. This file tells
+// that search which values each input may take, and which inputs can remove which failure.
+
 import { GIB, MIB } from '../../common/numbers';
 import { DISKS } from '../inputs/costs';
 import type { PlanInput } from '../inputs/inputFields';
@@ -6,26 +9,32 @@ import { type Machine, MEMORY_SIZES } from './machine';
 
 export type InputValue = number | string | boolean;
 
-/** Returns 1, 1.5, 2, 3, … 8, 10, 15, … above `now` and up to `max`. */
-const roundNumbers = (now: number, max: number): number[] =>
+/** Returns 1, 1.5, 2, 3, … 8, 10, 15, … above `current` and up to `max`. */
+const roundNumbers = (current: number, max: number): number[] =>
   Array.from({ length: 19 }, (_, power) => power - 3)
     .flatMap((power) => [1, 1.5, 2, 3, 4, 5, 6, 8].map((digits) => Number(`${digits}e${power}`)))
-    .filter((value) => value > now && value <= max);
+    .filter((value) => value > current && value <= max);
 
-const above = (now: number, values: readonly number[]): number[] =>
-  values.filter((value) => value > now);
+const above = (current: number, values: readonly number[]): number[] =>
+  values.filter((value) => value > current);
 
 /**
- * Lists the candidate sizes from the recommended one upward, so that a failing plan names only one
- * size. A recommendation that exceeds the largest available size is ignored.
+ * An input of 0 is unspecified. The planner then chooses a value that fits, so it never needs
+ * raising. No candidate is above the `Infinity` that this returns for it.
  */
-function fromRecommended(now: number, values: readonly number[], recommended = 0): number[] {
+const ifSpecified = (value: number): number => value || Infinity;
+
+/**
+ * Lists the candidate sizes from the recommended one upward. A smaller one might pass too, but the
+ * user would then be told two different sizes. A recommendation above the largest size is ignored.
+ */
+function fromRecommended(current: number, values: readonly number[], recommended = 0): number[] {
   const first = recommended <= Math.max(...values) ? recommended : 0;
-  return above(now || Infinity, [first, ...above(first, values)]);
+  return above(ifSpecified(current), [first, ...above(first, values)]);
 }
 
-const counts = (now: number, max: number): number[] =>
-  roundNumbers(now, max).filter(Number.isInteger);
+const counts = (current: number, max: number): number[] =>
+  roundNumbers(current, max).filter(Number.isInteger);
 
 /** Applications raise `jute.maxbuffer` this far. Beyond it, the commit log outgrows any heap. */
 const BUFFER_SIZES = [2, 4, 8, 16].map((size) => size * MIB);
@@ -49,33 +58,34 @@ export function listCandidates({ ensemble, pool, uses }: PlanInput, machine?: Ma
     'ensemble.logDevice': DISKS.map(({ id }) => id).slice(
       DISKS.findIndex(({ id }) => id === ensemble.logDevice) + 1,
     ),
-    // A size that the plan doesn't specify is calculated to fit, so it never needs raising.
     'ensemble.cores': fromRecommended(ensemble.cores, CORE_COUNTS, machine?.cores.recommended),
     'ensemble.memoryBytes': fromRecommended(
       ensemble.memoryBytes,
       MEMORY_SIZES,
       machine?.memory.recommended,
     ),
-    // A stated heap can be too small for the load, or too large for the memory.
+    // A stated heap can be too small for the load, or too large for the memory. With 0, the planner
+    // chooses it.
     'ensemble.heapBytes': ensemble.heapBytes > 0 ? [0] : [],
     'ensemble.diskBytes': fromRecommended(
       ensemble.diskBytes,
       counts(0, 1e5).map((size) => size * GIB),
       machine?.disk.recommended,
     ),
-    'ensemble.networkBytesPerSecond': above(ensemble.networkBytesPerSecond || Infinity, NETWORKS),
-    'ensemble.diskBytesPerSecond': roundNumbers(ensemble.diskBytesPerSecond || Infinity, 5e9),
-    'ensemble.snapCount': counts(ensemble.snapCount || Infinity, 1e8),
+    'ensemble.networkBytesPerSecond': above(ifSpecified(ensemble.networkBytesPerSecond), NETWORKS),
+    'ensemble.diskBytesPerSecond': roundNumbers(ifSpecified(ensemble.diskBytesPerSecond), 5e9),
+    'ensemble.snapCount': counts(ifSpecified(ensemble.snapCount), 1e8),
     'ensemble.maxBufferBytes': above(ensemble.maxBufferBytes, BUFFER_SIZES),
     'ensemble.openFiles': counts(ensemble.openFiles, 1e9),
-    'ensemble.globalOutstandingLimit': counts(ensemble.globalOutstandingLimit || Infinity, 1e6),
+    'ensemble.globalOutstandingLimit': counts(ifSpecified(ensemble.globalOutstandingLimit), 1e6),
+    // It takes two zones to survive the loss of one.
     'pool.zones': [2],
     'pool.hottestKeyCopies': counts(pool.hottestKeyCopies, 10_000),
     'uses.queue.partitions': counts(uses.queue?.partitions ?? Infinity, 100_000),
     'uses.database.connections': counts(uses.database?.connections ?? Infinity, 1e6),
-    'ensemble.restartGoalSeconds': counts(ensemble.restartGoalSeconds || Infinity, 86_400),
-    'ensemble.utilizationGoal': above(ensemble.utilizationGoal || Infinity, UTILIZATIONS),
-    'ensemble.writeGoalMs': roundNumbers(ensemble.writeGoalMs || Infinity, 1e6),
+    'ensemble.restartGoalSeconds': counts(ifSpecified(ensemble.restartGoalSeconds), 86_400),
+    'ensemble.utilizationGoal': above(ifSpecified(ensemble.utilizationGoal), UTILIZATIONS),
+    'ensemble.writeGoalMs': roundNumbers(ifSpecified(ensemble.writeGoalMs), 1e6),
     'pool.responseGoalMs': roundNumbers(pool.responseGoalMs, 1e7),
     'pool.utilizationGoal': above(pool.utilizationGoal, UTILIZATIONS),
   } satisfies Record<string, readonly InputValue[]>;

@@ -1,3 +1,5 @@
+// A `day` in this file is a fractional number of days from now, so it is negative in the past.
+
 import { sumOf } from '../../common/arithmetic';
 import { incompleteBeta } from '../../common/beta';
 import { bisect } from '../../common/roots';
@@ -39,8 +41,11 @@ export type Forecast =
 
 /** Two weeks are the least that can tell growth from a weekly cycle. */
 const MIN_DAYS = 14;
-/** A shorter history gives a date only for unmistakable growth, and not far ahead. */
-const SHORT_HISTORY = { days: 4, significance: 6, horizon: 8 };
+/**
+ * A shorter history gives a date only for unmistakable growth, and at most `horizonFactor` times its
+ * own length ahead.
+ */
+const SHORT_HISTORY = { days: 4, significance: 6, horizonFactor: 8 };
 /** Older history says little about current growth, and would slow down the search. */
 const MAX_DAYS = 90;
 const HORIZON_DAYS = 3 * 365;
@@ -71,10 +76,11 @@ export function forecastLimit(
   if (growth === 'cleanedUp') return { kind: 'notGrowing', isCleanedUp: true };
   if (typeof growth === 'string') return { kind: growth };
 
-  // Predict for the time of day of the last peak.
+  // Each day is predicted at the hour of the last peak, starting within the past 24 hours.
   const lastDay = peaks.at(-1)?.day ?? 0;
   const start = lastDay + Math.floor(-lastDay);
   const toTime = (day: number): number => now + Math.max(day, 0) * DAY_MS;
+  /** For each day from `start`, the probability that its peak reaches the limit. */
   const chances: number[] = [];
   while (chances.length <= HORIZON_DAYS && !((chances.at(-1) ?? 0) >= 0.9)) {
     chances.push(exceedance(growth, start + chances.length)(limit));
@@ -87,7 +93,7 @@ export function forecastLimit(
 
   // The curve may cross at any time after the previous day's peak.
   const reached = { earliest: findDate(0.1, -1), likely: findDate(0.5), latest: findDate(0.9) };
-  const isSoon = (reached.likely ?? Infinity) <= toTime(SHORT_HISTORY.horizon * days);
+  const isSoon = (reached.likely ?? Infinity) <= toTime(SHORT_HISTORY.horizonFactor * days);
   if (days < MIN_DAYS && !(isSoon && growth.significance > SHORT_HISTORY.significance)) {
     return tooShort;
   }
@@ -104,7 +110,10 @@ export function forecastLimit(
   };
 }
 
-/** Returns the probability that the peak of a day is at least a given value. */
+/**
+ * Returns the probability that the peak of a day is at least a given value. Each scenario, or way in
+ * which the growth may continue, predicts a Student's t distribution. They are mixed by weight.
+ */
 function exceedance({ scenarios, degrees }: Growth, day: number): (value: number) => number {
   const predictions = scenarios.map((scenario) => ({ ...scenario, ...scenario.predict(day) }));
   return (bound) =>
@@ -117,18 +126,22 @@ function exceedance({ scenarios, degrees }: Growth, day: number): (value: number
 /** Traces the weekly peak for `days` from `start`. Values are capped at twice the limit. */
 function traceBand(growth: Growth, limit: number, start: number, days: number) {
   const count = Math.min(Math.max(days, 1), BAND_POINTS);
-  const level = (day: number): number => growth.scenarios[0]?.predict(day).value ?? 0;
   return Array.from({ length: count + 1 }, (_, i) => {
     const day = start + Math.round((i * Math.max(days, 1)) / count);
-    const week = [0, 1, 2, 3, 4, 5, 6].map((back) => Math.max(day - back, start));
-    const chance = exceedance(
-      growth,
-      week.reduce((a, b) => (level(b) > level(a) ? b : a)),
-    );
+    const chance = exceedance(growth, findPeakDayOfWeek(growth, day, start));
     const quantile = (p: number): number =>
       bisect((value) => 1 - chance(value), p, [1e-6 * limit, 2 * limit]);
     return { day, low: quantile(0.1), likely: quantile(0.5), high: quantile(0.9) };
   });
+}
+
+/** Returns the highest of the seven days that end with `lastDay`, but none before `start`. */
+function findPeakDayOfWeek({ scenarios }: Growth, lastDay: number, start: number): number {
+  // Only the weekly cycle matters here, so one scenario is enough.
+  const level = (day: number): number => scenarios[0]?.predict(day).value ?? 0;
+  return [0, 1, 2, 3, 4, 5, 6]
+    .map((back) => Math.max(lastDay - back, start))
+    .reduce((highest, day) => (level(day) > level(highest) ? day : highest));
 }
 
 /** The distribution function of Student's t (DLMF 8.17). */

@@ -11,6 +11,7 @@ export interface Growth {
   readonly perDay: number;
   /** The growth in standard errors. */
   readonly significance: number;
+  /** The degrees of freedom of the fit. */
   readonly degrees: number;
   readonly scenarios: readonly Scenario[];
 }

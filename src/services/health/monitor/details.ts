@@ -40,15 +40,18 @@ export async function readDetails(
   const conf = await readConf(server, admin, options);
   const bytes = await readDiskBytes(server, admin, options, conf);
   const heapBytes = sample.isKeeper === true ? undefined : await readHeap(server, admin, options);
-  const adminServer = admin.has(server) ? await findRoute(server, options) : undefined;
+  const adminRoute = admin.has(server) ? await findRoute(server, options) : undefined;
   const { connections = 0 } = sample.gauges;
   const clients =
     connections > MAX_LISTED_CONNECTIONS
       ? tooManyClients()
       : await listSessions(server, admin, options);
-  // The whitelist may refuse what the AdminServer has answered so far, and soon will again.
+
+  // While the AdminServer is briefly down, we fall back to four-letter words, which the server may
+  // refuse. The previous details then stay until the AdminServer is back.
   const isRefused = conf.kind === 'refused' || clients.kind === 'refused';
-  if (previous && isRefused && admin.isExpected(server) && !admin.has(server)) return previous;
+  const isAdminServerBrieflyDown = admin.isExpected(server) && !admin.has(server);
+  if (previous && isRefused && isAdminServerBrieflyDown) return previous;
 
   const certificateExpiry = options.tls && (await readCertificateExpiry(server, options));
   const at = options.now();
@@ -57,7 +60,7 @@ export async function readDetails(
     bytes === undefined
       ? previous?.disk
       : trackDiskGrowth(previous?.disk, { at, bytes, snapshotCount });
-  return { at, conf, clients, disk, heapBytes, adminServer, certificateExpiry };
+  return { at, conf, clients, disk, heapBytes, adminServer: adminRoute, certificateExpiry };
 }
 
 async function readCertificateExpiry(
