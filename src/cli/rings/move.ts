@@ -89,9 +89,11 @@ export const command = defineCommand({
 function parseLimit(percent: string | undefined): number | undefined {
   if (percent === undefined) return undefined;
 
-  const limit = /^\d{1,3}(?:\.\d{1,9})?%?$/.test(percent) ? parseFloat(percent) : NaN;
-  if (!(limit <= 100)) throw new UsageError(l10n.t('--limit takes a percentage, not {0}', percent));
-  return limit / 100;
+  const digits = /^(\d{1,3}(?:\.\d{1,9})?)%?$/.exec(percent)?.[1];
+  // Dividing by 100 would round twice, and make 0.7% less than 7 of 1,000.
+  const limit = digits === undefined ? NaN : Number(`${digits}e-2`);
+  if (!(limit <= 1)) throw new UsageError(l10n.t('--limit takes a percentage, not {0}', percent));
+  return limit;
 }
 
 interface MoveOptions extends KeyValues {

@@ -258,6 +258,23 @@ interface Move {
   readonly servers: readonly { address: string; gains: number; loses: number }[];
 }
 
+it('passes a limit that the moved keys meet exactly', async () => {
+  // Among 3 or 10 servers, a multiple of 30 goes to the first. Adding 3 moves 7 of the 1,000 keys.
+  const keys = Array.from({ length: 1000 }, (_, i) => 30 * i + (i < 7 ? 3 : 0)).join('\n');
+  const args = [
+    'ring',
+    'move',
+    '--preset',
+    'textbook-modulo',
+    '--servers',
+    '@three',
+    '--to',
+    '@ten',
+  ];
+  expect((await zkwWith(keys, [...args, '--limit', '0.7%'])).code).toBe(0);
+  expect((await zkwWith(keys, [...args, '--limit', '0.69'])).code).toBe(1);
+});
+
 describe('pools from configuration files', () => {
   const haproxy = (names: readonly string[]): string =>
     [
