@@ -52,6 +52,8 @@ const HANDLERS: ReadonlyMap<number, Handler> = new Map<number, Handler>([
   [OpCode.setWatches, (db, client, r) => setWatches(db, client, r, false)],
   [OpCode.setWatches2, (db, client, r) => setWatches(db, client, r, true)],
   [OpCode.reconfig, refuse('ReconfigDisabled')],
+  // A server without a JAAS login answers with a null token, and keeps the connection.
+  [OpCode.sasl, () => (w) => w.int(-1)],
   [OpCode.ping, () => () => {}],
 ]);
 

@@ -93,6 +93,7 @@ const REFUSALS: Record<string, Message> = {
   'auth of no known scheme': op(OpCode.auth, 0, 'nobody', 'x'),
   'auth with a digest': op(OpCode.auth, 0, 'digest', 'bob:x'),
   'auth with an address': op(OpCode.auth, 0, 'ip', ''),
+  'SASL, which is not configured': op(OpCode.sasl, ''),
   'sync nowhere': op(OpCode.sync, '/nowhere'),
 };
 
