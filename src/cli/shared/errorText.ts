@@ -49,8 +49,8 @@ export function explainConnectError(
     new ConnectError(code, { kind: failure?.kind, reason, advice }, { cause });
   if (failure?.kind === 'unknownHost' && name === connectString && /^[\w-]+$/.test(name)) {
     return toError(
-      l10n.t('{0} is neither a saved connection nor a known host.', name),
-      l10n.t('List the saved ones with zkw connections.'),
+      describeFailure(failure).reason,
+      l10n.t('It is not a saved connection either. List those with zkw connections.'),
     );
   }
 
@@ -125,15 +125,24 @@ export function adviseOnPermission({ name, saved, clientOptions }: ErrorContext)
   const isUnused = ([auth, variable]: [string, string]) =>
     saved && saved.auth !== auth && process.env[variable];
   const [method, ignored] = Object.entries(LOGIN_VARIABLES).find(isUnused) ?? [];
-  return method && ignored
-    ? l10n.t(
-        '{0} was ignored: the connection {1} needs {2} in its settings to use it.',
-        ignored,
-        name,
-        `"auth": "${method}"`,
-      )
-    : (adviseOnDigest({ clientOptions }) ??
-        l10n.t('Pass credentials in ZKW_AUTH or ZKW_SASL, or add --kerberos.'));
+  if (!saved || !method || !ignored) {
+    return (
+      adviseOnDigest({ clientOptions }) ??
+      l10n.t('Pass credentials in ZKW_AUTH or ZKW_SASL, or add --kerberos.')
+    );
+  }
+
+  // Not every connection has settings to edit. But an address alone leaves out TLS and tunnels.
+  const isDirect = saved.tls === undefined && saved.addressMap === undefined;
+  return sentences(
+    l10n.t(
+      '{0} was ignored: the connection {1} needs {2} in its settings to use it.',
+      ignored,
+      name,
+      `"auth": "${method}"`,
+    ),
+    isDirect ? l10n.t('Or pass its address: {0}', saved.connectString) : '',
+  );
 }
 
 /** A server accepts a SASL user's password as a digest login, but grants nothing for it. */

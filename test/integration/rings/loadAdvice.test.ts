@@ -103,11 +103,11 @@ describe('the suggested line has the predicted effect', () => {
 
 it('gives the fix in one sentence, and blames its movement on the weights', async () => {
   expect((await zkw('shares', { pool })).stdout).toContain(
-    '`weight 100` on every server: 1.16× becomes 1.04×, but 73% of all keys get another server, which doesn’t have their data.',
+    '`weight 100` on every server: the busiest server goes from 1.16× to 1.04× its fair share, but 73% of all keys get another server, which doesn’t have their data.',
   );
   const to = backend('web', CONSISTENT, 'weight 100');
   expect((await zkw('move', { pool, to })).stdout).toContain('because the new weights change');
-  expect((await zkw('shares', { pool: to })).stdout).not.toContain('becomes');
+  expect((await zkw('shares', { pool: to })).stdout).not.toContain('the busiest server goes');
 });
 
 describe('repeated keys', () => {

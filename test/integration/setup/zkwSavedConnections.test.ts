@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
@@ -172,6 +173,25 @@ it('says that a connection without auth ignores exported credentials', async () 
       'ZKW_AUTH was ignored: the connection app needs "auth": "digest"',
     );
   }
+});
+
+it('names an address with which the ignored credentials work', async () => {
+  save({});
+  const id = `ann:${createHash('sha1').update('ann:x').digest('base64')}`;
+  const acl = [{ scheme: 'digest', id, permissions: 31 }];
+  await client.create(path('/app/secret'), bytes('hidden'), { acl });
+  onTestFinished(() => client.delete(path('/app/secret'), -1));
+  vi.stubEnv('ZKW_AUTH', 'ann:x');
+  const { stderr } = await zkw('get app /secret');
+  const [, advised] = /Or pass its address: (\S+)/.exec(stderr) ?? [];
+  expect(await zkw(`get ${advised} /secret`)).toMatchObject({ code: 0, stdout: 'hidden' });
+});
+
+it('sends a check of a mistyped connection to the list of saved ones', async () => {
+  save({});
+  const { stdout } = await zkw('check no-such-connection');
+  expect(stdout).toMatch(/Cannot find the host “no-such-connection”\.\n +Next: .*zkw connections/);
+  expect(stdout).not.toMatch(/VPN|Not checked/);
 });
 
 it("warns if a workspace takes over the name of the user's connection", async () => {

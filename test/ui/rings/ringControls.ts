@@ -344,7 +344,11 @@ export const ringControls = (scene: () => Scene) =>
       await workbench.closeEditors();
       await workbench.openFile('uneven.zkring.json');
       await page().locator('table.servers[aria-rowcount="5"]').waitFor();
-      await page().getByText('weight 100 on every server: 1.16× becomes 1.04×, but 73%').waitFor();
+      await page()
+        .getByText(
+          'weight 100 on every server: the busiest server goes from 1.16× to 1.04× its fair share, but 73%',
+        )
+        .waitFor();
       await enter('#preview-fix');
       await page()
         .locator('.moves', { hasText: / moves?: .*the new weights/ })

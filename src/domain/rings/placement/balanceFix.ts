@@ -72,15 +72,15 @@ export function describeBalanceFix(fix: BalanceFix): string {
   const words = [setting, formatRatio(fix.before), formatRatio(fix.after), sharePercent(fix.moved)];
   return {
     requests: l10n.t(
-      '{0}: {1} becomes {2}, but {3} of these requests get another server, which doesn’t have their data.',
+      '{0}: the busiest server goes from {1} to {2} its fair share, but {3} of these requests get another server, which doesn’t have their data.',
       ...words,
     ),
     keys: l10n.t(
-      '{0}: {1} becomes {2}, but {3} of these keys get another server, which doesn’t have their data.',
+      '{0}: the busiest server goes from {1} to {2} its fair share, but {3} of these keys get another server, which doesn’t have their data.',
       ...words,
     ),
     space: l10n.t(
-      '{0}: {1} becomes {2}, but {3} of all keys get another server, which doesn’t have their data.',
+      '{0}: the busiest server goes from {1} to {2} its fair share, but {3} of all keys get another server, which doesn’t have their data.',
       ...words,
     ),
   }[fix.measuredOn];

@@ -109,7 +109,7 @@ it('suggests hashing the whole address if ip_hash puts a network on one server',
   const traffic = { count, bytesAt, shareAt: () => 1 / count };
   const fix = findBalanceFix(place('nginx-ip-hash', servers(3)), traffic);
   expect(fix && describeBalanceFix(fix)).toMatch(
-    /^`hash \$remote_addr consistent`: 3\.00× becomes 1\./,
+    /^`hash \$remote_addr consistent`: the busiest server goes from 3\.00× to 1\./,
   );
 });
 

@@ -32,8 +32,15 @@ describe('the answer of a plan', () => {
       '3 servers with 2 cores and 4 GiB each. Enough for at least 10× today’s load: 60 nodes and 200 collections.',
     );
     expect(report({ ...SOLR, ensemble: { clientsPerAddress: 42 } }).answer.detail).toBe(
-      `${detail} Write the files again before 8 nodes or 28 collections, to raise maxClientCnxns.`,
+      `${detail} Write the files again before 61 clients behind one IP address, to raise maxClientCnxns.`,
     );
+
+    // The named figure is the first that raises the setting.
+    const limitFor = (clientsPerAddress: number) =>
+      evaluateOrThrow(inputOf({ ...SOLR, ensemble: { clientsPerAddress } })).computed.sizing
+        .connectionLimit;
+    expect(limitFor(60)).toBe(60);
+    expect(limitFor(61)).toBeGreaterThan(61);
   });
 
   it('states the sample in its own units', () => {
