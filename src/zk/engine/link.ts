@@ -114,7 +114,10 @@ export class Link implements ConnectionListener {
     this.end(isRefusal ? new HandshakeRefused() : cause);
   }
 
-  /** Sends a request immediately, bypassing the queue. */
+  /**
+   * Sends a request at once, bypassing the queue. Calls made together share one write: a server may
+   * refuse the first and hang up, and a further write would then fail before we read its reason.
+   */
   call<A, R>(operation: Operation<A, R>, args: A): Promise<R> {
     return new Promise<R>((resolve, reject) => {
       const request = new Request<A, R>(
@@ -123,7 +126,7 @@ export class Link implements ConnectionListener {
         (error, value) => (error ? reject(error) : resolve(value as R)),
         Infinity,
       );
-      if (this.connection.send(request as Request)) this.connection.flush();
+      if (this.connection.send(request as Request)) queueMicrotask(() => this.connection.flush());
     });
   }
 

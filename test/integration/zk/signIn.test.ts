@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer } from 'node:net';
+import { type AddressInfo, connect, createServer, Socket } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Emitter } from '../../../src/base/event';
 import { silentLogger } from '../../../src/base/logger';
 import { ALL_PERMISSIONS } from '../../../src/domain/znodes/acl';
@@ -15,6 +15,7 @@ import { signIn } from '../../../src/ui/connections/signIn';
 import { Secrets } from '../../../src/ui/shared/host/secrets';
 import { Canceled } from '../../../src/ui/shared/prompts/prompter';
 import { ClientLoader } from '../../../src/zk/engine/clientLoader';
+import { createNodeClient } from '../../../src/zk/engine/nodeClient';
 import { Sessions } from '../../../src/zk/sessions';
 import { FakeFiles } from '../../fakes/files';
 import { type Answer, ScriptedUser } from '../../fakes/scriptedUser';
@@ -216,6 +217,26 @@ longIt('signs in to a server that requires SASL', async () => {
   expect(zk.sent()).not.toContain('-secret');
   const { stderr } = await zkw(['ls', server.connectString], { ZKW_AUTH: 'kafka:x' });
   expect(stderr).toContain('set ZKW_SASL instead of ZKW_AUTH');
+});
+
+it('learns that a server requires SASL even if this process stalls after each write', async () => {
+  const server = await startWithSasl('-Dzookeeper.sessionRequireClientSASLAuth=true');
+  onTestFinished(() => server.stop());
+  // The server refuses the first request and hangs up, so a write after that would break the pipe.
+  const write = Reflect.get(Socket.prototype, 'write') as (...args: unknown[]) => boolean;
+  const stalling = vi.spyOn(Socket.prototype, 'write').mockImplementation(function (
+    this: Socket,
+    ...args: unknown[]
+  ) {
+    const isDrained = write.apply(this, args);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
+    return isDrained;
+  });
+  onTestFinished(() => stalling.mockRestore());
+
+  const client = createNodeClient({ connectString: server.connectString });
+  onTestFinished(() => client.close());
+  await expect(client.connect()).rejects.toMatchObject({ code: 'SessionClosedRequireSaslAuth' });
 });
 
 describe('a server without SASL', () => {
