@@ -17,6 +17,7 @@ import {
   type EnsembleSample,
   hasAllMembers,
   memberAt,
+  SAMPLE_TIMEOUT_MS,
   sampleOf,
   type MemberSample,
 } from '../../monitoring/ensembleSample';
@@ -143,6 +144,15 @@ function withoutPlanned(stops: readonly number[], planned: readonly number[]): n
   return rest;
 }
 
+/**
+ * Whether a server has restarted between two samples. Counters also fall if a load balancer passes
+ * the query to another server, but that one has been serving since before the first sample.
+ */
+function hasRestarted(before: ServerSample, after: ServerSample): boolean {
+  const mayBeNew = (after.uptimeMs ?? 0) <= after.at - before.at + SAMPLE_TIMEOUT_MS;
+  return mayBeNew && isNewProcess(before.totals, after.totals) === true;
+}
+
 /** Returns when a serving server was next seen down, or with the counters of a new process. */
 function listStops(samples: readonly EnsembleSample[], member: MemberSample): number[] {
   let last: ServerSample | undefined;
@@ -153,7 +163,7 @@ function listStops(samples: readonly EnsembleSample[], member: MemberSample): nu
     const isGone =
       state === 'down' &&
       (sign === 'closedPort' || (sign === 'hangUp' && modelEnsemble(sample).leader !== undefined));
-    const hasStopped = last && (isGone || isNewProcess(last.totals, now?.totals));
+    const hasStopped = last && (isGone || (now && hasRestarted(last, now)));
     last = isGone ? undefined : (now ?? last);
     return hasStopped ? sample.at : [];
   });

@@ -45,6 +45,16 @@ describe('an ensemble that works again', () => {
     expect(findingsOf('recently-started', { ...observed, plannedStops })).toHaveLength(count);
   });
 
+  it.each([
+    ['reports counters that keep falling on a server that has just started', 500, 1],
+    ['does not take the servers behind a load balancer for one that restarts', 60_000, 0],
+  ])('%s', (_, uptime, count) => {
+    const observed = observeThree(8, (index, id) =>
+      id === 2 ? { values: { uptime, cnt_fsynctime: index % 2 ? 10 : 900 } } : undefined,
+    );
+    expect(findingsOf('recently-started', observed)).toHaveLength(count);
+  });
+
   it('leaves its own restarts out of the number that it reports', () => {
     const observed = watch(`... ${'.x. .x. ... '.repeat(4)}...`);
     const plannedStops = [{ id: 2, at: 0 }];
