@@ -130,7 +130,7 @@ const serversIn = (title: string): number[] =>
   ].flatMap(([, ids, host]) => (ids ?? host ?? '').split(', ').map(Number));
 
 /** Returns `right`, or why the check is `wrong` or `unscored`. */
-function score(plan: Plan, route: Route, truth: Truth, checked: Checked): string {
+function score(lab: Lab, plan: Plan, route: Route, truth: Truth, checked: Checked): string {
   const { code, claims } = checked;
   const having = (status: string) => claims.filter((c) => c.status === status).map(({ id }) => id);
   const alarms = alarmsOf(checked);
@@ -159,6 +159,12 @@ function score(plan: Plan, route: Route, truth: Truth, checked: Checked): string
         return 'unscored: writes were neither fast nor slow';
       }
 
+      // Two faults together can restart one server so often that this warning is true.
+      const isTrueLoop = ({ rule, title }: (typeof alarms)[number]): boolean =>
+        rule === 'crash-loop' && serversIn(title).some((n) => lab.countStarts(n) >= 4);
+      const isOnlyLoop = alarms.length > 0 && alarms.every(isTrueLoop);
+      if (isOnlyLoop && having('violated').length === 0) return 'right';
+
       const said = new Set([...alarms.map(({ rule }) => rule), ...having('violated')]);
       return `wrong: a whole ensemble got ${[...said].join()}`;
     }
@@ -177,7 +183,8 @@ function score(plan: Plan, route: Route, truth: Truth, checked: Checked): string
   const isBlamed =
     (claim !== undefined && truth.claims[claim] !== null && broken.includes(claim)) ||
     serversIn(first?.title ?? '').some((n) => truth.blamed.includes(n)) ||
-    (first !== undefined && plan.faults.some(({ name }) => KINDS[name].rule === first.rule));
+    (first !== undefined &&
+      plan.faults.some(({ name }) => [KINDS[name].rule].flat().includes(first.rule)));
   // An unrelated warning, such as one about the restart, must not pass for a detection.
   const isDetected =
     code !== 0 && (having('confirmed').length < 5 || truth.pace === 'slow' || hasEnded);
@@ -345,7 +352,7 @@ describe.concurrent('the fault campaign', () => {
         : watchState(lab, users, plan));
       const { truth, doubt } = watched;
       const checks = watched.checks.map((check) => ({
-        result: doubt ? `unscored: ${doubt}` : score(plan, check.route, truth, check),
+        result: doubt ? `unscored: ${doubt}` : score(lab, plan, check.route, truth, check),
         ...check,
       }));
       const seconds = Math.round((Date.now() - began) / 1000);

@@ -14,8 +14,8 @@ export interface Fault {
   readonly start?: (lab: Lab) => Promise<unknown>;
   /** Whether the round must have load, or must have none. By default, the seed decides. */
   readonly isBusy?: boolean;
-  /** The finding that names this fault, which counts even if the oracle can't see the cause. */
-  readonly rule?: string;
+  /** The findings that name this fault, which count even if the oracle can't see the cause. */
+  readonly rule?: string | readonly string[];
   /** The part of the checks in which it happens. By default, it is applied before them, and stays. */
   readonly during?: 'start' | 'middle' | 'end';
   /** How long it lasts in that part, in milliseconds, if it has a `repair`. */
@@ -131,7 +131,8 @@ export const FAULTS = {
   },
   'duplicate myid': {
     // If another fault takes that ID off the server's list, it won't start, and its log says why.
-    rule: 'myid',
+    // Otherwise it tries to open the ports of the server that has the ID.
+    rule: ['myid', 'port-in-use'],
     apply: (lab, n, other) => lab.start(n, { myid: other }),
   },
   'four members listed': {

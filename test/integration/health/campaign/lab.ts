@@ -85,6 +85,8 @@ export class Lab {
   private readonly setups = new Map<number, Setup>();
   private readonly frozen = new Set<number>();
   private readonly proxies: GuardedProcess[] = [];
+  /** The server of each start so far. */
+  private readonly starts: number[] = [];
   private written = 0;
   private isStopped = false;
 
@@ -110,6 +112,7 @@ export class Lab {
   log = (n: number): string => join(this.folder, `zk${n}.log`);
   pid = (n: number): number | undefined => (this.isUp(n) ? this.processes.get(n)?.pid : undefined);
   mode = (n: number) => serverMode(this.host(n), 2181, 1_000);
+  countStarts = (n: number): number => this.starts.filter((started) => started === n).length;
 
   private isUp(n: number): boolean {
     return this.processes.has(n) && this.processes.get(n)?.exitCode() === undefined;
@@ -118,6 +121,7 @@ export class Lab {
   /** Starts or restarts a server, and waits until it listens or has given up. */
   async start(n: number, change: Setup = {}): Promise<void> {
     await this.kill(n);
+    this.starts.push(n);
     const setup = { ...this.setups.get(n), ...change };
     this.setups.set(n, setup);
     await mkdir(this.file(n, 'data'), { recursive: true });
