@@ -32,15 +32,12 @@ describe('the answer of a plan', () => {
       '3 servers with 2 cores and 4 GiB each. Enough for at least 10× today’s load: 60 nodes and 200 collections.',
     );
     expect(report({ ...SOLR, ensemble: { clientsPerAddress: 42 } }).answer.detail).toBe(
-      `${detail} Write the files again before 61 clients behind one IP address, to raise maxClientCnxns.`,
+      `${detail} Raise maxClientCnxns before more than 60 clients share one IP address.`,
     );
 
-    // The named figure is the first that raises the setting.
-    const limitFor = (clientsPerAddress: number) =>
-      evaluateOrThrow(inputOf({ ...SOLR, ensemble: { clientsPerAddress } })).computed.sizing
-        .connectionLimit;
-    expect(limitFor(60)).toBe(60);
-    expect(limitFor(61)).toBeGreaterThan(61);
+    const raised = { ...SOLR, ensemble: { clientsPerAddress: 42, maxClientCnxns: 500 } };
+    expect(report(raised).answer.detail).toBe(detail);
+    expect(evaluateOrThrow(inputOf(raised)).computed.sizing.connectionLimit).toBe(500);
   });
 
   it('states the sample in its own units', () => {
