@@ -265,7 +265,7 @@ test(
     const { detail } = describeAnswer(today);
     expect(today.plan.headroom?.limits[0]?.name).toBe('ensemble.memory');
     // So today's files must last as long as the machine.
-    expect(detail).not.toContain('Write the files again');
+    expect(detail).not.toMatch(/Write the files again|Raise maxClientCnxns/);
     const [, factor = NaN, thousands = NaN] =
       /Enough for about ([\d.]+)× today’s load: (\d+)k znodes/.exec(detail)?.map(Number) ?? [];
     const promised = {

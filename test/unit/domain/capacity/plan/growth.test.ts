@@ -296,9 +296,9 @@ describe('a setting', SLOW, () => {
     const { factor = 1, files } = evaluated.plan.headroom ?? {};
     if (factor === 1) return [];
     expect(listExceeded(draft, evaluated, 0.99 * (files?.factor ?? factor))).toEqual([]);
-    expect(describeAnswer(evaluated).detail.includes('Write the files again')).toBe(
-      files !== undefined,
-    );
+    const advice =
+      files?.setting === 'maxClientCnxns' ? 'Raise maxClientCnxns before' : 'Write the files again';
+    expect(describeAnswer(evaluated).detail.includes(advice)).toBe(files !== undefined);
     if (!files) return [];
 
     const exceeded = listExceeded(draft, evaluated, 1.11 * files.factor);
