@@ -138,7 +138,7 @@ export async function printMovement(
 
   for (const message of listNewWarnings(before, after)) printError(l10n.t('warning: {0}', message));
 
-  // If the placements hash different parts of a request, one key can't stand for both.
+  // If the placements hash different inputs, such as a header and a cookie, no key stands for both.
   const canMeasure = keySource !== undefined && findKeyChange(before, after) !== 'input';
   const keyCount = canMeasure
     ? await moveKeys(before, after, keySource, options, onLogWithoutPoolNames)

@@ -13,7 +13,7 @@ export function parseInstanceAddress(
   const name = baseName(path);
   const children = [{ name, ...(data && { data }) }];
   const kind = detectMembership(parent, children);
-  // A lock's or an election's znode may hold JSON with an address, but is no registration.
+  // A lock's or an election's znode may hold JSON with an address, but is not a registration.
   if (!kind || (kind === 'json' && parseContender(name))) return undefined;
 
   const [member] = parseMembers(kind, { path: parent, children }).members;

@@ -323,7 +323,7 @@ describe('a setting', SLOW, () => {
     ['maxClientCnxns', { sessions: 100 }, { clientsPerAddress: 42 }],
     ['maxClientCnxns', { sessions: 100 }, { clientsPerAddress: 100 }],
     ['globalOutstandingLimit', { writesPerSecond: 1000 }, { ...roomy, fsyncMs: 30 }],
-  ])('that a rewrite raises can be %s', (name, ownLoad, ensemble) => {
+  ])('that runs out in today’s files can be %s', (name, ownLoad, ensemble) => {
     expect(checkSettings({ ownLoad, ensemble })).toContain(name);
   });
 
