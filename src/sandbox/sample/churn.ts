@@ -57,7 +57,8 @@ export async function startChurn(
 
   try {
     await admin.connect();
-    for (const role of ROLES) await population.join(role);
+    const spare = still ? undefined : INVENTORY_ROLES.at(-1);
+    for (const role of ROLES) if (role !== spare) await population.join(role);
   } catch (error) {
     await leave();
     throw error;
@@ -74,7 +75,7 @@ export async function startChurn(
 
       const change =
         turn % INVENTORY_TURNS === 0
-          ? scaleInventory(population, random)
+          ? replaceInstance(population, random)
           : makeRandomChange(admin, population, random);
       await change.catch(ignoreZkError);
     }
@@ -110,23 +111,23 @@ async function makeRandomChange(
   return handOver(admin, place, population, random);
 }
 
-/** Makes one inventory instance join or leave. */
-async function scaleInventory(population: Population, random: Random): Promise<void> {
-  const joining = random.pick(population.absent(INVENTORY_ROLES));
-  const leaving = random.pick(
-    population.dispensable().filter((role) => INVENTORY_ROLES.includes(role)),
-  );
-  if (joining && (!leaving || random.next() < 0.6)) return population.join(joining);
-  if (leaving) await population.leave(leaving);
+/** Replaces one inventory instance. Their number stays, so that the rows below them don't move. */
+async function replaceInstance(population: Population, random: Random): Promise<void> {
+  const absent = population.absent(INVENTORY_ROLES);
+  const joining = random.pick(absent);
+  const leaving = random.pick(INVENTORY_ROLES.filter((role) => !absent.includes(role)));
+  // If more than the spare is absent, an instance has lost its session or its znode's parent.
+  if (joining) await population.join(joining, absent.length === 1 ? leaving : undefined);
 }
 
 /** Makes one member join or leave. The more members are absent, the more likely a join is. */
 async function churnMember(population: Population, random: Random): Promise<void> {
-  const absent = population.absent(ROLES);
+  const isOther = (role: SimulatedApplication): boolean => !INVENTORY_ROLES.includes(role);
+  const absent = population.absent(ROLES).filter(isOther);
   const joining = random.pick(absent);
   if (joining && random.next() < absent.length / 6) return population.join(joining);
 
-  const leaving = random.pick(population.dispensable());
+  const leaving = random.pick(population.dispensable().filter(isOther));
   if (leaving) await population.leave(leaving);
 }
 
@@ -222,7 +223,8 @@ class Population {
     private readonly random: Random,
   ) {}
 
-  async join(role: SimulatedApplication): Promise<void> {
+  /** @param replaced a member that leaves at the same moment */
+  async join(role: SimulatedApplication, replaced?: SimulatedApplication): Promise<void> {
     const client = this.newClient();
     client.onDidChangeState(({ kind }) => {
       // The member's ephemeral znodes expired with its session. It can rejoin later with a new
@@ -232,7 +234,7 @@ class Population {
     this.active.set(role, client);
     try {
       await client.connect();
-      await role.register(client, this.random);
+      await Promise.all([role.register(client, this.random), replaced && this.leave(replaced)]);
     } catch (error) {
       await this.leave(role);
       throw error;

@@ -4,6 +4,7 @@ import type { ZPath } from '../../../src/domain/znodes/path';
 import { ContentLoader } from '../../../src/sandbox/contents';
 import { InProcessClient } from '../../../src/sandbox/inProcessClient';
 import { LOCK } from '../../../src/sandbox/sample/data/coordination';
+import { INVENTORY } from '../../../src/sandbox/sample/data/curator';
 import { ORDER_PROVIDERS } from '../../../src/sandbox/sample/data/dubbo';
 import type { Database } from '../../../src/sandbox/server/database';
 import { SandboxEnsemble } from '../../../src/sandbox/server/ensemble';
@@ -75,6 +76,13 @@ describe('sandbox contents', () => {
     expect(existingZnode(db.tree, '/')).toMatchObject({ acl: OPEN_ACL, data: new Uint8Array(0) });
     await contents.reset('sample');
     expect(await owners(LOCK)).toHaveLength(4);
+  });
+
+  it('replaces inventory instances without changing their number', { tags: 'slow' }, async () => {
+    await contents.fill('churn');
+    const before = await owners(INVENTORY);
+    await expect.poll(() => owners(INVENTORY)).not.toEqual(before);
+    expect(await owners(INVENTORY)).toHaveLength(before.length);
   });
 
   it('rejects requests from a closed session', async () => {
