@@ -85,6 +85,8 @@ describe('ClickHouse', { timeout: SCENARIO_MS }, () => {
       await r1.query('CREATE DATABASE reports ON CLUSTER all', {
         distributed_ddl_task_timeout: '0',
       });
+      // The replica counts as active until its session has expired.
+      await diagnosis.waitFor('replica-inactive');
       const rules = ['replica-inactive', 'replica-lagging', 'metadata-behind', 'ddl-waiting'];
       const findings = await Promise.all(rules.map((rule) => diagnosis.waitFor(rule)));
       const task = await diagnosis.waitFor('ddl-waiting');
