@@ -88,11 +88,9 @@ describe('an SSH key with a passphrase', { tags: 'ssh' }, () => {
     await workbench.run('ZooKeeper: Rolling Restart…');
     await quickInput.option('Guide Me…').waitFor();
     await quickInput.accept();
-    await (await Dialog.find(page)).press('Restart');
-    await workbench.modal
-      .filter({ hasText: 'Accept an outage?' })
-      .locator('.monaco-button:not(.secondary)')
-      .click();
+    const dialog = await Dialog.find(page);
+    await workbench.modal.getByText('No clients are served until the only server').waitFor();
+    await dialog.press('Restart');
     await press('Stop');
     // Until then, the rollout holds its lock.
     await workbench.webview().getByText('stopped at your request').first().waitFor();
@@ -106,7 +104,7 @@ describe('an SSH key with a passphrase', { tags: 'ssh' }, () => {
     await box.fill(SSH_SECRET);
     await box.press('Enter');
     const preview = await quickInput.review();
-    expect(await preview.text()).toContain('Restart the servers one at a time?');
+    expect(await preview.text()).toContain('Restart ZooKeeper on');
     await preview.press('Cancel');
   });
 });

@@ -1,6 +1,7 @@
 import * as l10n from '../../../base/l10n';
 import { describeMemberChange } from '../../../domain/operations/rollout/members';
 import type { RolloutPreview } from '../../../domain/operations/rollout/progress';
+import { displayName } from '../../../domain/znodes/displayName';
 import type { Decision } from '../../shared/prompts/prompter';
 import { describeUnlabeledTarget } from '../../shared/znodes/target';
 import type { RolloutProposal, RolloutSetup } from './proposal';
@@ -26,8 +27,12 @@ export function buildPreviewDialog(
 const nameReview = ({ remaining: { length } }: RolloutPreview, isResize: boolean): string =>
   isResize || length === 1 ? l10n.t('Review the steps…') : l10n.t('Review {0} restarts…', length);
 
-function describeVerdict({ verdict }: RolloutPreview, isResize: boolean): string {
-  switch (verdict) {
+/** Whether this restarts an ensemble's only server. The dialog then asks about nothing but the outage. */
+export const restartsOnlyServer = ({ rows }: RolloutPreview, isResize: boolean): boolean =>
+  !isResize && rows.length === 1;
+
+function describeVerdict(preview: RolloutPreview, isResize: boolean): string {
+  switch (preview.verdict) {
     case 'done':
       return l10n.t('No steps are left.');
     case 'unsafe':
@@ -36,6 +41,10 @@ function describeVerdict({ verdict }: RolloutPreview, isResize: boolean): string
       return l10n.t('It is unknown whether it is safe to start now.');
     case 'safe':
     case 'consent':
+      if (restartsOnlyServer(preview, isResize)) {
+        return l10n.t('Restart ZooKeeper on {0}?', displayName(preview.rows[0]?.host ?? ''));
+      }
+
       return isResize
         ? l10n.t('Change the members, one server at a time?')
         : l10n.t('Restart the servers one at a time?');
@@ -53,7 +62,7 @@ function listParagraphs(
     resize
       ? describeMemberChange(resize.change).map((line) => line.replace(':participant', ''))
       : [],
-    isPossible ? listPreviewSteps(preview, isResize) : [],
+    isPossible && !restartsOnlyServer(preview, isResize) ? listPreviewSteps(preview, isResize) : [],
     restartMethod?.command !== undefined ? [l10n.t('Runs: {0}', restartMethod.command)] : [],
     restartMethod?.kind === 'kubectl'
       ? [l10n.t('Runs: {0}', `kubectl (${pods?.context}/${pods?.namespace})`)]
@@ -81,7 +90,8 @@ function listActions(
   const actions: (Decision<Answer>['actions'][number] | false)[] = [
     canStart && { label: isResize ? title : l10n.t('Restart'), value: 'start' },
     !canStart && preview.verdict !== 'done' && showHealth,
-    !isResize && { label: l10n.t('Choose Servers…'), value: 'servers' },
+    !isResize &&
+      preview.rows.length !== 1 && { label: l10n.t('Choose Servers…'), value: 'servers' },
     // This changes the settings, so it must never be the default button of a mere preview.
     isPossible && isReadOnly && isEditable && { label: l10n.t('Allow Changes'), value: 'access' },
   ];

@@ -13,7 +13,7 @@ import { reconnectIfNeeded } from '../../shared/host/reconnect';
 import { chooseRealSession, chooseSession } from '../../shared/prompts/chooseSession';
 import type { Services } from '../../shared/services';
 import { requireWritable } from '../../shared/znodes/target';
-import { buildPreviewDialog } from './previewDialog';
+import { buildPreviewDialog, restartsOnlyServer } from './previewDialog';
 import {
   askMemberRequest,
   checkRolloutDriver,
@@ -123,8 +123,9 @@ async function confirmAndStart(setup: RolloutSetup, rollout: PreparedRollout): P
   if (options.resize) await confirmDepartures(ui, options.resize.change);
 
   const [outage] = describeRisks(preview.remaining);
+  const isAccepted = outage === undefined || restartsOnlyServer(preview, setup.isResize);
   // Once the rollout runs, it could only ask through a notification.
-  if (outage !== undefined && !(await askConsent(ui, 'outage', outage))) return;
+  if (!isAccepted && !(await askConsent(ui, 'outage', outage))) return;
 
   continueWithoutQuickInput();
   // After the next wait, the page could no longer take the focus.
