@@ -124,6 +124,8 @@ export function Select({ value, onChange, ...props }: SelectProps) {
 }
 
 interface OptionControlsProps {
+  /** Localized labels by option. Without one, an option has its name in the program's own config. */
+  readonly titles?: Readonly<Record<string, string>> | undefined;
   /** The accessible name of the group. */
   readonly label: string;
   readonly options: readonly RingOption[];
@@ -133,7 +135,13 @@ interface OptionControlsProps {
 }
 
 /** One control for each option of a preset. */
-export function OptionControls({ label, options, isLive = false, onChange }: OptionControlsProps) {
+export function OptionControls({
+  label,
+  options,
+  titles,
+  isLive = false,
+  onChange,
+}: OptionControlsProps) {
   if (options.length === 0) return null;
   return (
     <div class="controls options" role="group" aria-label={label}>
@@ -141,6 +149,7 @@ export function OptionControls({ label, options, isLive = false, onChange }: Opt
         <OptionControl
           key={option.name}
           {...option}
+          name={titles?.[option.name] ?? option.name}
           isLive={isLive}
           onChange={(value) => onChange(option.name, value)}
         />

@@ -44,7 +44,7 @@ function toPath(spans: readonly Span[], [outer, inner]: Band, radius: number): s
   return spans.map((span) => shape(span)).join('');
 }
 
-/** Draws all arcs that have an owner: as a neutral track or, if they are few, `inColor`. */
+/** Draws all arcs that have an owner: as a neutral track, or `inColor`, which is faded if they are many. */
 export function drawTrack(
   { owned }: RingArcs,
   distribution: Distribution,
@@ -54,14 +54,17 @@ export function drawTrack(
   const isDistinct = owned.length <= MAX_DISTINCT_ARCS;
   const band = distribution.isHashed ? RING : WIDE;
   const unowned = owned.filter(({ owner }) => owner === NO_OWNER);
+  const colorOf = (owner: number) => (inColor ? distribution.byIndex[owner]?.color : '');
   const stripes: Stripe[] = isDistinct
     ? owned
         .filter(({ owner }) => owner !== NO_OWNER)
-        .map((it) => ({ ...it, color: inColor ? distribution.byIndex[it.owner]?.color : '' }))
-    : toStripes(owned, (owner) => (owner === NO_OWNER ? undefined : ''));
+        .map((it) => ({ ...it, color: colorOf(it.owner) }))
+    : toStripes(owned, (owner) => (owner === NO_OWNER ? undefined : colorOf(owner)));
   return (
     <>
-      <g class={isDistinct ? 'track separated' : 'track'}>{drawStripes(stripes, band, radius)}</g>
+      <g class={isDistinct ? 'track separated' : 'track faded'}>
+        {drawStripes(stripes, band, radius)}
+      </g>
       <path class="guide unowned" d={toPath(unowned, band, radius)} />
     </>
   );

@@ -251,7 +251,7 @@ export const rings = (scene: () => Scene) =>
 
       await showRing('dubbo');
       await workbench.quickInput.option('a.Users').waitFor();
-      await workbench.tab('Looking for rings').waitFor();
+      await workbench.tab('Hash ring').waitFor();
       await workbench.page.keyboard.press('ArrowDown');
       await workbench.page.keyboard.press('Enter');
       await workbench.tab('Ring of a.Users').waitFor();

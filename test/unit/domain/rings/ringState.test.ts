@@ -75,6 +75,7 @@ it('names the HAProxy releases that have another ring, only for consistent hashi
 it('is hypothetical for bare servers until the user chooses', () => {
   const facts = { members: [{ address: 'a:1' }] };
   expect(decideRingState(facts).reason).toMatch(/^Choose your clients’ algorithm/);
+  expect(decideRingState({ ...facts, kind: 'names' }).reason).toMatch(/^Each child counts as/);
   expect(decideRingState(facts, { preset: 'jump', options: {} }).kind).toBe('chosen');
 });
 
