@@ -7,7 +7,7 @@ import { LineChart } from '../shared/lineChart';
 import { runAction } from './api';
 
 /** The write latency, folded. Only a load test's points are worth a chart. */
-export function Latency({ title, summary, explanation, isTested, points }: ReportLatency) {
+export function Latency({ title, summary, explanation, points }: ReportLatency) {
   const data = useMemo(() => toChart(points), [points]);
   return (
     <section class="latency">
@@ -16,7 +16,7 @@ export function Latency({ title, summary, explanation, isTested, points }: Repor
         {explanation}
       </Disclosure>
       <Button class="link" onClick={() => runAction('loadTest')}>
-        {isTested ? l10n.t('Measure Again…') : l10n.t('Measure on Your Servers…')}
+        {l10n.t('Load Test…')}
       </Button>
     </section>
   );

@@ -345,7 +345,7 @@ export const plans = (scene: () => Pick<Scene, 'workbench'>) =>
     });
 
     longIt('asks before a load test on the real servers', async () => {
-      await button('Measure on Your Servers…').click();
+      await button('Load Test…').click();
       const dialog = await workbench.quickInput.review();
       expect(await dialog.text()).toContain('Local ensemble');
       await dialog.press('Cancel');
@@ -358,7 +358,7 @@ export const plans = (scene: () => Pick<Scene, 'workbench'>) =>
         const assumed = workbench.webview().getByText('Throughput is that of a typical server');
         await unfold(workbench, 'results');
         await assumed.waitFor();
-        await button('Measure on Your Servers…').click();
+        await button('Load Test…').click();
         await (await workbench.quickInput.review()).press('Start Load Test');
         await expect
           .poll(() => text('local-ensemble.zkplan.json'), { timeout: 200_000, interval: 500 })

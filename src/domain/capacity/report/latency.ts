@@ -39,7 +39,6 @@ export function describeLatency(evaluated: EvaluatedPlan): ReportLatency {
       'The estimate is {0} of round trips, {1} for a majority to log the write, and {2} of processing. It leaves out pauses and snapshots.',
       ...[network, commit, pipeline].map(formatLatency),
     ),
-    isTested: design.basis !== 'assumed',
     points: rescaled ? [] : points,
   };
 }

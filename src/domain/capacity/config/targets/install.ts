@@ -235,7 +235,7 @@ export function kubernetesInstructions(
   return [
     '# Install in Kubernetes',
     '',
-    `Each voter needs its own node with \`cpu: ${cores}\` and \`memory: ${mebibytes}Mi\` to spare.` +
+    `Each voter needs its own node. Its pod requests only a part of the machine: \`cpu: ${cores}\` and \`memory: ${mebibytes}Mi\`.` +
       (fits
         ? ''
         : ' **The machine above is too small for that**, since Kubernetes reserves part of it.' +
