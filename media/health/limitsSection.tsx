@@ -92,7 +92,8 @@ function LimitTable({ rows, detail }: LimitsState) {
         ]}
       />
       <p>
-        <strong>{shown.title}</strong> <span class="note">{shown.note}</span>
+        <strong>{l10n.t('{0}: {1}', shown.title, '')}</strong>
+        <span class="note">{shown.note}</span>
       </p>
       {shown.chart && <LimitFigure title={shown.title} chart={shown.chart} />}
     </>

@@ -274,13 +274,16 @@ function ClaimsSection() {
 function NotCheckedSection() {
   const { status } = useHealth();
   if (status.notChecked.length === 0) return null;
+
+  const shownLine = status.rollout ? undefined : findMainSetting(status)?.line;
   return (
     <Disclosure id="gaps" title={l10n.t('Not checked')}>
       <ul class="plain">
         {status.notChecked.map(({ subjects, reason, setting }) => (
           <li key={reason}>
             {l10n.t('{0}: {1}', subjects.join(' · '), '')}
-            <span class="note">{reason}</span> {setting && <SettingAdvice {...setting} />}
+            <span class="note">{reason}</span>{' '}
+            {setting && setting.line !== shownLine && <SettingAdvice {...setting} />}
           </li>
         ))}
       </ul>

@@ -10,7 +10,7 @@ import { openSample, type Sample } from './support/sample';
 import type { Workbench } from './support/workbench';
 
 /** These start real servers, or load them for minutes, so their first question is canceled. */
-const HEAVY = /Start Local Ensemble|Load Test|Measure on Your Servers/;
+const HEAVY = /Start Local Ensemble|Load Test/;
 /** A longer chain of questions goes in circles, as in a dialog that needs a file. */
 const MAX_ANSWERS = 4;
 
@@ -183,7 +183,7 @@ describe('the window of npm start', { tags: 'sample', timeout: 1_200_000 }, () =
 
   it('opens trusted, on the connected sample', async () => {
     await workbench.statusItem('Sample: connected').waitFor();
-    await workbench.rowByPath('Sample', 'services', 'inventory', 'inventory-2');
+    await workbench.rowByPath('Sample', 'services', 'inventory', 'inventory-1');
     expect(await workbench.statusItem('Restricted Mode').count()).toBe(0);
   });
 
@@ -218,6 +218,7 @@ describe('the window of npm start', { tags: 'sample', timeout: 1_200_000 }, () =
     const verdict = () => workbench.webview().locator('h1').innerText();
     await workbench.inlineAction(workbench.row('Sample'), 'Show Health');
     await expect.poll(verdict).toMatch(/^Sample: .*leader/);
+    await workbench.webview().getByText('Solr is broken on purpose').waitFor();
     await sideBar.root.locator('.monaco-list').focus();
     await setFocus(false);
     await expect.poll(verdict, { timeout: 60_000 }).toContain('paused');

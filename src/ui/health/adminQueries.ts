@@ -1,7 +1,11 @@
 import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { ADMIN_COMMANDS, DEFAULT_ADMIN_PORT, readAdminCommand } from '../../zk/admin/adminServer';
-import { FOUR_LETTER_WORDS, sendFourLetterWord } from '../../zk/admin/fourLetterWords';
+import {
+  FOUR_LETTER_WORDS,
+  type FourLetterWord,
+  sendFourLetterWord,
+} from '../../zk/admin/fourLetterWords';
 import { formatHost, type HostPort } from '../../zk/api/connectString';
 import { ServerCommandError } from '../../zk/api/serverCommandError';
 import type { ConnectionRoute } from '../../zk/sessions';
@@ -20,12 +24,22 @@ export type ServerQuery = (target: QueryTarget) => PendingResponse;
  * port).
  */
 export function serverQueries(): PickItem<ServerQuery>[] {
-  const word = l10n.t('four-letter word');
-  const command = 'AdminServer';
+  const purposes: Record<FourLetterWord, string> = {
+    srvr: l10n.t('Role, version and latency'),
+    ruok: l10n.t('Whether the process runs'),
+    stat: 'srvr + cons',
+    mntr: l10n.t('All metrics'),
+    cons: l10n.t('Connections'),
+    conf: l10n.t('Settings'),
+    envi: l10n.t('Java and operating system'),
+    wchs: l10n.t('Watches'),
+    dump: l10n.t('Sessions and their ephemeral znodes'),
+  };
+
   return [
     ...FOUR_LETTER_WORDS.map((name) => ({
       label: name,
-      description: word,
+      description: purposes[name],
       value: (target: QueryTarget): PendingResponse => {
         const { host, port } = target;
         const read = () => sendFourLetterWord(host, port, name, routeOf(target));
@@ -34,7 +48,7 @@ export function serverQueries(): PickItem<ServerQuery>[] {
     })),
     ...ADMIN_COMMANDS.map((name) => ({
       label: name,
-      description: command,
+      description: 'AdminServer',
       value: (target: QueryTarget): PendingResponse => {
         const server = { host: target.host, port: target.adminPort ?? DEFAULT_ADMIN_PORT };
         const read = () =>

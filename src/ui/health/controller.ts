@@ -356,7 +356,7 @@ export class HealthController implements Disposable {
       unchecked: unchecked && !hasSaid(verdict, unchecked) ? unchecked : undefined,
       nextStep: hasVerdict ? chooseNextStep(report, this.suggestLogs(hasServers)) : undefined,
       facts: isOpen(connection)
-        ? [...(counts === undefined ? [] : [counts]), ...this.listFacts(current)]
+        ? [...(counts === undefined ? [] : [counts]), ...this.listFacts(current, report)]
         : [l10n.t('The data on this page is out of date.')],
     };
   }
@@ -375,12 +375,15 @@ export class HealthController implements Disposable {
     return { text: l10n.t('Read Server Logs'), asksForLog: true };
   }
 
-  private listFacts(current: Reading | undefined): string[] {
+  private listFacts(current: Reading | undefined, report: Report): string[] {
     const { plan, scan } = this;
+    const isStaged =
+      isSimulated(current?.sample) && report.findings.some(({ system }) => system === 'solr');
     return [
+      ...(isStaged ? [l10n.t('The sample’s Solr is broken on purpose')] : []),
       ...(current ? [l10n.t('Updated {0}', formatTime(current.sample.at, Date.now()))] : []),
       ...(scan.summary === undefined ? [] : [scan.summary]),
-      ...(this.logs?.wereRead ? [this.logs.summary] : []),
+      ...(this.logs?.wereRead ? [this.logs.summarize(report)] : []),
       ...(plan ? [plan.problem ?? l10n.t('compared with {0}', plan.file)] : []),
     ];
   }
@@ -415,7 +418,8 @@ function describeCharts(): Chart[] {
     batch: [l10n.t('Transactions per fsync'), l10n.t('Mean per interval.')],
     outstanding: [l10n.t('Outstanding requests'), l10n.t('At the time of each sample.')],
     connections: [l10n.t('Connections'), l10n.t('Includes this window’s connections.')],
-    znodes: [l10n.t('Znodes'), ''],
+    // `DataTree` stores the root under both "" and "/".
+    znodes: [l10n.t('Znodes'), l10n.t('ZooKeeper counts the root twice.')],
     dataBytes: [l10n.t('Data'), l10n.t('Paths and data of all znodes. Heap usage is higher.')],
     elections: [l10n.t('Elections'), l10n.t('Elections the server took part in, per interval.')],
   };

@@ -283,7 +283,8 @@ export function toLimitsView(
     name: limit.name,
     title: limit.title,
     note: sentences(...describeTrend(limit), limit.note),
-    fraction: limit.share,
+    // A nearly empty bar would suggest room that nobody has measured.
+    fraction: basisOf(limit) === 'assumed' && !isClose(limit) ? undefined : limit.share,
     isNear: (limit.share ?? 0) >= LIMIT_WARNING.share,
     isUnknown: isUnknownLimit(limit),
     hasForecast: limit.forecast !== undefined && limit.forecast.kind !== 'notEnoughHistory',

@@ -1,6 +1,7 @@
 import * as l10n from '../../base/l10n';
 import { formatTime, MINUTE_MS } from '../../domain/common/time';
 import type { Report } from '../../domain/findings/finding';
+import { LOG_SYSTEM } from '../../domain/health/logs/logFindings';
 import { presenceOf } from '../../domain/health/monitoring/ensembleModel';
 import type { EnsembleSample } from '../../domain/health/monitoring/ensembleSample';
 import type { ServerObservations } from '../../domain/health/monitoring/observations';
@@ -27,8 +28,15 @@ export class PageLogs {
     return this.logs.logs.some(({ problem }) => problem === undefined);
   }
 
-  get summary(): string {
-    return l10n.t('logs read at {0}', formatTime(this.at, Date.now()));
+  /** Says when the logs were read and, if they added nothing to the page's report, says that too. */
+  summarize({ findings, notChecked }: Report): string {
+    const time = formatTime(this.at, Date.now());
+    const hasResult =
+      [...findings, ...notChecked].some(({ system }) => system === LOG_SYSTEM) ||
+      findings.some(({ quotes = [] }) => quotes.length > 0);
+    return hasResult
+      ? l10n.t('logs read at {0}', time)
+      : l10n.t('no known problem in the logs read at {0}', time);
   }
 
   /** Whether the logs are recent, and the same servers are serving as when they were read. */

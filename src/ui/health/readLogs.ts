@@ -11,6 +11,7 @@ import {
   type ServerLogs,
   suggestLogCommands,
 } from '../../services/health/check/serverLogs';
+import { isAllLocal } from '../../zk/api/sharesServer';
 import { continueWithoutQuickInput } from '../shared/host/commandContext';
 import { Commands } from '../shared/host/contributions';
 import { toLocalPath } from '../shared/host/fileUri';
@@ -51,7 +52,9 @@ export async function readConnectionLogs(
   const saved = setting.read();
   const known = askAgain ? undefined : findLogOrigin(saved, profile.addressMap);
   const offered = [drafts.get(connectionId) ?? '', saved, ...suggestLogCommands(profile)];
-  const origin = known ?? (await askCommand(ui, title, offered));
+  // A server on this machine usually has its log here too.
+  const prefersFiles = isAllLocal(profile) && !saved && !drafts.has(connectionId);
+  const origin = known ?? (await askCommand(ui, title, offered, prefersFiles));
   if (origin === undefined) {
     const files = await askFilesToOpen({ title, canSelectMany: true });
     if (!files) throw new Canceled();
@@ -111,16 +114,16 @@ async function askCommand(
   ui: Prompter,
   title: string,
   offered: readonly string[],
+  prefersFiles: boolean,
 ): Promise<string | undefined> {
   const commands = [...new Set(offered)].filter(Boolean);
+  const items = commands.map((label) => ({ label, icon: 'terminal', value: label }));
+  const files = { label: l10n.t('Choose Files…'), icon: 'folder-opened', value: '' };
   const value = await ui.pick({
     title,
     placeholder: l10n.t('Choose a command to edit, or log files'),
     typed: (text) => text,
-    items: [
-      ...commands.map((label) => ({ label, icon: 'terminal', value: label })),
-      { label: l10n.t('Choose Files…'), icon: 'folder-opened', value: '' },
-    ],
+    items: prefersFiles ? [files, ...items] : [...items, files],
   });
   if (value === '') return undefined;
   // A suggestion needs editing, but what the user has typed is ready.

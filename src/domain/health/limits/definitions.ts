@@ -199,7 +199,15 @@ const keeperMemory = (): LimitDefinition => ({
  * Suggests whitelisting commands, except those that failed for another reason, such as a lost quorum.
  * @param isMissing by command, whether its numbers are missing
  */
-function adviseAllowing({ observations }: Context, isMissing: Record<string, boolean>): string {
+function adviseAllowing(
+  { observations, current }: Context,
+  isMissing: Record<string, boolean>,
+): string {
+  // Without mntr, the report already gives the line that allows all of them.
+  const failures = answeringMembers(observations).flatMap(({ refusals }) => refusals);
+  const isBare = current.watches === undefined;
+  if (isBare && failures.some(({ source, remedy }) => source === 'mntr' && remedy)) return '';
+
   const wouldHelp = (word: string): boolean =>
     answeringMembers(observations).some(({ address, refusals }) => {
       const { conf, clients } = observations.details.get(address) ?? {};

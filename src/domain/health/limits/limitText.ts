@@ -129,7 +129,7 @@ export function describeTrend({ forecast }: Limit): string[] {
   const since = formatDate(forecast.since);
   return [
     rate >= 0.01
-      ? l10n.t('Growing {0} a day since {1}.', wholePercent(rate), since)
+      ? l10n.t('Growing {0} a day since {1}.', percent(rate, 2), since)
       : l10n.t('Growing {0} a month since {1}.', percent(30 * rate, 2), since),
   ];
 }

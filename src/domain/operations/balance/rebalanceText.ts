@@ -54,7 +54,7 @@ export function describeEnding(ending: Ending, plan: RebalancePlan): string {
             MIN_TOLERANCE,
           );
     case 'limited':
-      return l10n.t('The load is still uneven, but no other movable session would help.');
+      return l10n.t('The load is still uneven, but no other movable client would help.');
     case 'canceled':
       return l10n.t('Rebalancing was canceled.');
     case 'noProgress':
@@ -84,9 +84,9 @@ export function describeEnding(ending: Ending, plan: RebalancePlan): string {
   }
 }
 
-/** Names a group of protected sessions, with their number if it is given. */
+/** Names a group of protected clients, with their number if it is given. */
 export function describeProtection(protection: SessionProtection, count?: number): string {
-  const sessions = count === undefined ? l10n.t('Sessions') : countSessions(count);
+  const sessions = count === undefined ? l10n.t('Clients') : countClients(count);
   return {
     locks: l10n.t('{0} holding or waiting for a lock', sessions),
     leaders: l10n.t('{0} with a leader role', sessions),
@@ -101,9 +101,9 @@ export function describeProtected({ protectedCounts, willBeEven }: RebalancePlan
   if (protectedCounts.size === 0) return [];
   return [
     willBeEven
-      ? l10n.t('On the busier servers, these protected sessions stay connected:')
+      ? l10n.t('On the busier servers, these protected clients stay connected:')
       : l10n.t(
-          'On the busier servers, these protected sessions stay connected, which prevents an even result:',
+          'On the busier servers, these protected clients stay connected, which prevents an even result:',
         ),
     ...[...protectedCounts].map(
       ([protection, count]) => `  ${describeProtection(protection, count)}`,
@@ -111,13 +111,13 @@ export function describeProtected({ protectedCounts, willBeEven }: RebalancePlan
   ];
 }
 
-/** Formats a number of sessions: `1 session`, `20 sessions`. */
-export const countSessions = (count: number): string =>
-  count === 1 ? l10n.t('1 session') : l10n.t('{0} sessions', formatCount(count));
+/** Formats a number of clients: `1 client`, `20 clients`. */
+export const countClients = (count: number): string =>
+  count === 1 ? l10n.t('1 client') : l10n.t('{0} clients', formatCount(count));
 
 /** Says in one row what a plan's moves do. */
 export const describeMoves = ({ moves }: RebalancePlan): string =>
-  l10n.t('{0} will be briefly disconnected.', countSessions(moves.length));
+  l10n.t('{0} will be briefly disconnected.', countClients(moves.length));
 
 /** Summarizes a plan in one or two sentences. */
 export function describePlan(plan: RebalancePlan): string {
@@ -125,13 +125,13 @@ export function describePlan(plan: RebalancePlan): string {
   if (moves.length === 0) return describeEnding(findIdleEnding(plan), plan);
   return l10n.t(
     '{0} will be disconnected for about a second, possibly more than once.',
-    countSessions(moves.length),
+    countClients(moves.length),
   );
 }
 
 export const describeUnmonitored = (): string =>
   l10n.t(
-    'The servers do not report expired sessions or rejected connections, so only moved sessions are watched. Allow mntr or the AdminServer.',
+    'The servers do not report expired sessions or rejected connections, so only moved clients are watched. Allow mntr or the AdminServer.',
   );
 
 /** Formats a server's connections or requests per second as a whole number. */

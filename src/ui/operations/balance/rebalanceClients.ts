@@ -16,7 +16,7 @@ import {
   type RebalancePlan,
 } from '../../../domain/operations/balance/rebalancePlan';
 import {
-  countSessions,
+  countClients,
   describeEnding,
   describeMoves,
   describePlan,
@@ -74,7 +74,7 @@ type MethodChoice = (Exclude<CloseChoice, { method: 'manual' }> | { readonly met
 };
 
 /**
- * A way to carry out the plan, or a request to first `allow` changes, `include` protected sessions,
+ * A way to carry out the plan, or a request to first `allow` changes, `include` protected clients,
  * or `switch` between balancing connections and request rates.
  */
 type MenuAnswer = CloseMethod | 'allow' | 'include' | 'switch';
@@ -367,11 +367,15 @@ function notifyResult(
   const loads = formatLoads(plan, 'before');
   if (ending === 'even') {
     const margin = formatLoad(Math.ceil(plan.tolerance));
-    const message = l10n.t('{0}, within {1} of an even share.', describeLoads(plan), margin);
+    const message = l10n.t(
+      'Rebalanced. {0}, within {1} of an even share.',
+      describeLoads(plan),
+      margin,
+    );
     return ui.notify({ severity: 'info', message });
   }
 
-  const summary = l10n.t('Now {0}, after disconnecting {1}.', loads, countSessions(disturbed));
+  const summary = l10n.t('Now {0}, after disconnecting {1}.', loads, countClients(disturbed));
   const reasons = ending === 'limited' ? describeProtected(plan).map((line) => line.trim()) : [];
 
   ui.notify({
@@ -448,7 +452,7 @@ function listUnlockItems(target: WriteTarget): PickItem<MenuAnswer>[] {
 }
 
 const createIncludeItem = (plan: RebalancePlan): PickItem<MenuAnswer> => ({
-  label: l10n.t('Include Protected Sessions…'),
+  label: l10n.t('Include Protected Clients…'),
   description: plan.willBeEven ? '' : l10n.t('needed for an even result'),
   detail: [...plan.protectedCounts]
     .map(([kind, count]) => describeProtection(kind, count))
@@ -466,7 +470,7 @@ const createSwitchItem = (plan: RebalancePlan): PickItem<MenuAnswer> => ({
   value: 'switch',
 });
 
-/** Asks which protected sessions may be disconnected, and says what each would lose. */
+/** Asks which protected clients may be disconnected, and says what each would lose. */
 function askIncluded(
   ui: Prompter,
   plan: RebalancePlan,
@@ -475,13 +479,13 @@ function askIncluded(
   const costs = {
     locks: l10n.t('They may give up their locks'),
     leaders: l10n.t('Curator’s leaders step down, and Flink may fail over'),
-    clickhouse: l10n.t('These sessions end, and replicated tables are briefly read-only'),
-    unknown: l10n.t('The servers refuse dump, so any session could hold a lock'),
+    clickhouse: l10n.t('Their sessions end, and replicated tables are briefly read-only'),
+    unknown: l10n.t('The servers refuse dump, so any client could hold a lock'),
   };
 
   return ui.pickMany({
     title: l10n.t('Rebalance Clients'),
-    placeholder: l10n.t('Which protected sessions may be disconnected?'),
+    placeholder: l10n.t('Which protected clients may be disconnected?'),
     items: INCLUDABLE.filter((kind) => plan.protectedCounts.has(kind) || chosen.includes(kind)).map(
       (kind) => ({
         label: describeProtection(kind),

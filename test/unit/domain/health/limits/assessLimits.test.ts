@@ -95,6 +95,7 @@ describe('the limits of a live ensemble', () => {
     expect(new Set(known.map(({ basis }) => basis))).toEqual(new Set(['assumed']));
     const { tile, headline, rows } = toLimitsView(limits, report);
     expect([tile, headline, rows.length]).toEqual([undefined, undefined, 7]);
+    expect(rows.flatMap(({ fraction }) => fraction ?? [])).toEqual([]);
   });
 
   test('does not let a distant assumption hide a measured limit', () => {
@@ -273,7 +274,7 @@ describe('the forecast of the limits', () => {
         })),
       });
     const { detail, report } = leak(10, 0);
-    const basis = /Growing 7% a day since 1969-12-2[123]\./;
+    const basis = /Growing (6\.[5-9]|7(\.[0-4])?)% a day since 1969-12-2[123]\./;
     expect(detail).toMatch(basis);
     expect(report.findings[0]?.evidence).toMatch(basis);
     expect(leak(15, 5).report.findings).toEqual([]);

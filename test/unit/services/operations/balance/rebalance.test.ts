@@ -55,14 +55,14 @@ describe('rebalance', () => {
     expect([...ensemble.disturbed].filter((id) => id < 100n)).toEqual([]);
   });
 
-  it('says that it counts protected sessions only on the busier servers', async () => {
+  it('says that it counts protected clients only on the busier servers', async () => {
     const ensemble = new SimulatedEnsemble([60, 10, 10]);
     ensemble.owned = undefined;
     const { plan } = await run(ensemble);
-    expect(describeProtected(plan).join()).toMatch(/^On the busier servers, .* 60 sessions whose/);
+    expect(describeProtected(plan).join()).toMatch(/^On the busier servers, .* 60 clients whose/);
   });
 
-  it('leaves protected sessions alone unless they are included', async () => {
+  it('leaves protected clients alone unless they are included', async () => {
     const ensemble = new SimulatedEnsemble([250, 50, 0]);
     ensemble.owned = owning(200, '/locks');
     const { ending, plan } = await run(ensemble, { included: ['leaders'] });

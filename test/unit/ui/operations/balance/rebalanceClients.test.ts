@@ -51,7 +51,7 @@ describe('Rebalance Clients', () => {
     expect(ui.asked.join('\n')).toContain('Clients: 30 / 0 / 0 → 10 / 10 / 10');
     expect(ui.asked.join('\n')).toContain('Prod (production): Disconnect clients');
     expect(ui.asked.join('\n')).toContain('Server 1: 30 → about 10');
-    expect(ui.notices[0]?.message).toMatch(/canceled\. Now 29 .* disconnecting 1 session\./);
+    expect(ui.notices[0]?.message).toMatch(/canceled\. Now 29 .* disconnecting 1 client\./);
   });
 
   it('shows each round’s counts and commands, and copies those of a host', async () => {
@@ -125,9 +125,9 @@ describe('Rebalance Clients', () => {
     expect(ensemble.batches).toEqual([]);
   });
 
-  it('offers no way to act until the protected sessions are included', async () => {
+  it('offers no way to act until the protected clients are included', async () => {
     const { ensemble, ui, run } = setUp([
-      { pick: 'Include Protected Sessions…' },
+      { pick: 'Include Protected Clients…' },
       { many: ['Sessions whose ephemeral znodes are unknown'] },
       'cancel',
     ]);
