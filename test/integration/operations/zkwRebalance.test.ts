@@ -60,7 +60,7 @@ describe('zkw rebalance', () => {
     const { code, stdout } = await zkw(['rebalance', ensemble.connectString, '--run', ss.prefix]);
     expect(code).toBe(0);
     expect(stdout).toMatch(/^\d {2}127\.0\.0\.1:\d+ +0 +16$/m);
-    expect(stdout).toMatch(/ [1-6] sessions? holding or waiting for a lock\n/);
+    expect(stdout).toMatch(/ [1-6] clients? holding or waiting for a lock\n/);
     expect(ss.commands).toEqual([]);
   });
 

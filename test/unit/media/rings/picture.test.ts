@@ -192,7 +192,7 @@ function checkPicture(
     sumOf(table.all, ({ after }) => after),
     6,
   );
-  if (table.isColored && arcs.owned.length <= MAX_DISTINCT_ARCS) {
+  if (table.isColored) {
     for (const { color, after } of table.all) expect(total(track, color)).toBeCloseTo(after, 6);
   } else expect(track.filter(({ color }) => color)).toEqual([]);
 

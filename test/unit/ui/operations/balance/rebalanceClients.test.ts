@@ -128,7 +128,7 @@ describe('Rebalance Clients', () => {
   it('offers no way to act until the protected clients are included', async () => {
     const { ensemble, ui, run } = setUp([
       { pick: 'Include Protected Clients…' },
-      { many: ['Sessions whose ephemeral znodes are unknown'] },
+      { many: ['Clients whose ephemeral znodes are unknown'] },
       'cancel',
     ]);
     ensemble.owned = undefined;
