@@ -113,7 +113,8 @@ export class LiveWatches {
     const lists = [...this.lists];
     this.lists.clear();
     await Promise.all([
-      ...lists.map((path) => this.remove(path)),
+      // Until the reply arrives, the client takes the path as covered, and sets no one-shot watch.
+      ...lists.map((path) => this.remove(path).then(() => this.onUncovered(path))),
       ...this.subtrees.map((root) => this.suspend(root)),
     ]);
   }

@@ -261,6 +261,8 @@ const chosen: Step[][] = [
       ],
     },
   ],
+  // Live updates resume before the server has removed the collapsed row's persistent watch.
+  [{ kind: 'pause', meanwhile: [{ kind: 'collapse', row: 1 }] }],
 ];
 const stories = [...chosen, ...generated];
 
