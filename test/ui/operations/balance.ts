@@ -116,7 +116,7 @@ export const balance = (scene: () => Scene) =>
       await workbench.modal.getByText('Server 1: 0 → about 21').waitFor();
       await workbench.modal.getByRole('button', { name: 'Rebalance' }).click();
       await finding.waitFor({ state: 'detached', timeout: 90_000 });
-      await workbench.notifications.find(/Clients: \d+ \/ \d+ \/ \d+, within \d+ of an even share/);
+      await workbench.notifications.find(/Now about even\. Clients: \d+ \/ \d+ \/ \d+/);
       await workbench.notifications.clear();
       await waitForClients(ensemble, [crowd]);
       expect(Math.min(...(await countSessions(ensemble)))).toBeGreaterThanOrEqual(16);

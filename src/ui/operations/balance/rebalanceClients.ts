@@ -366,12 +366,7 @@ function notifyResult(
 ): void {
   const loads = formatLoads(plan, 'before');
   if (ending === 'even') {
-    const margin = formatLoad(Math.ceil(plan.tolerance));
-    const message = l10n.t(
-      'Rebalanced. {0}, within {1} of an even share.',
-      describeLoads(plan),
-      margin,
-    );
+    const message = l10n.t('Now about even. {0}.', describeLoads(plan));
     return ui.notify({ severity: 'info', message });
   }
 
