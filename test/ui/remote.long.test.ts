@@ -11,11 +11,7 @@ describe('with 160 ms between the window and the extension host', { tags: 'editi
 
   beforeAll(async () => {
     scene = await openScene({
-      connections: (server) => [
-        { ...local(server), id: 'twin', name: 'Twin' },
-        // The editing journey expects this row, but never connects it.
-        { ...local(server), id: 'prod', name: 'Prod' },
-      ],
+      connections: (server) => [{ ...local(server), id: 'twin', name: 'Twin' }],
       settings: PLAIN_EDITORS,
       painted: false,
       viewport: { width: 1400, height: 1000 },

@@ -1,4 +1,5 @@
-import { basename } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { type Locator, type Page } from 'playwright-core';
 import { expect } from 'vitest';
 import { Dialog } from './dialog';
@@ -99,6 +100,10 @@ export class QuickInput {
     await expect.poll(() => this.value()).toContain(proposed);
     await this.idle();
     await this.fill(path);
+    // The progress bar appears late, so also wait until the proposed folder's rows are gone.
+    const names = this.widget.locator('.quick-input-list .label-name');
+    const isStale = (name: string) => !existsSync(join(dirname(path), name));
+    await expect.poll(async () => (await names.allTextContents()).filter(isStale)).toEqual([]);
     await this.idle();
     await this.accept();
     // The next prompt may reuse the widget right away.

@@ -5,7 +5,7 @@ import { solrTree } from '../../fixtures/applications';
 import type { Kazoo } from '../../tools/kazoo.mjs';
 import { longIt } from '../../tools/longIt';
 import { Dialog } from '../support/dialog';
-import { connect, disconnect, type Scene } from '../support/scene';
+import { connect, disconnectAll, type Scene } from '../support/scene';
 import type { Workbench } from '../support/workbench';
 
 const PASSWORD = 'pass-Word:4711';
@@ -55,9 +55,10 @@ export const editing = (scene: () => Scene) =>
 
     beforeAll(async () => {
       ({ workbench } = scene());
-      await createData(scene().kazoo);
       await workbench.closeEditors();
-      await disconnect(workbench, 'Prod');
+      // Local shows the same znodes above Twin, so its new rows would move the ones that we click.
+      await disconnectAll(workbench);
+      await createData(scene().kazoo);
       await connect(workbench, 'Twin');
     });
 
