@@ -101,7 +101,7 @@ export class QuickInput {
     await this.idle();
     await this.fill(path);
     // The progress bar appears late, so also wait until the proposed folder's rows are gone.
-    const names = this.widget.locator('.quick-input-list .label-name');
+    const names = this.widget.locator('.quick-input-list .label-name:visible');
     const isStale = (name: string) => !existsSync(join(dirname(path), name));
     await expect.poll(async () => (await names.allTextContents()).filter(isStale)).toEqual([]);
     await this.idle();
