@@ -224,7 +224,7 @@ describe('the window of npm start', { tags: 'sample', timeout: 1_200_000 }, () =
     await expect.poll(verdict, { timeout: 60_000 }).toContain('paused');
     const updated = await workbench
       .webview()
-      .getByText(/^Updated/)
+      .getByText(/Updated \d/)
       .innerText();
 
     await create('/jobs/unwatched');
@@ -238,7 +238,7 @@ describe('the window of npm start', { tags: 'sample', timeout: 1_200_000 }, () =
     expect(
       await workbench
         .webview()
-        .getByText(/^Updated/)
+        .getByText(/Updated \d/)
         .innerText(),
     ).toBe(updated);
 
