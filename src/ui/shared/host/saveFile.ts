@@ -74,7 +74,7 @@ export function saveDocuments(
     await edit?.();
 
     // Save immediately, before VS Code opens editors for the dirty documents.
-    const areSaved = await Promise.all(documents.map((document) => document.save()));
+    const areSaved = await Promise.all(documents.map(({ uri }) => saveDocument(uri)));
     const unsaved = documents.find((_, at) => areSaved[at] !== true);
     if (unsaved) {
       throw new UserError(
@@ -82,4 +82,12 @@ export function saveDocuments(
       );
     }
   });
+}
+
+/**
+ * Looks the document up again. Without an editor, VS Code closes it three minutes after it was first
+ * opened, however recently it was used, and an edit then goes to a new document.
+ */
+async function saveDocument(uri: vscode.Uri): Promise<boolean> {
+  return (await vscode.workspace.openTextDocument(uri)).save();
 }
