@@ -541,5 +541,7 @@ export const subtrees = (scene: () => Scene) =>
         'Copied 1 znode of /config from Local into the sandbox. Unreadable, so not compared: /config/pool.',
       );
       await kazoo.delete('/config/pool');
+      await workbench.run('ZooKeeper: Stop Sandbox');
+      await workbench.row('Sandbox').waitFor({ state: 'detached' });
     });
   });
