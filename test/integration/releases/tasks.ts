@@ -159,7 +159,7 @@ export const TASKS: Readonly<Record<string, Task>> = {
   },
   async rebalance({ exits, address, isStandalone }) {
     const text = await exits(isStandalone ? 1 : 0, 'rebalance', address, '--for=1s');
-    expect(text).toContain(isStandalone ? '4lw.commands.whitelist' : 'nothing was changed');
+    expect(text).toContain(isStandalone ? 'needs at least two servers' : 'nothing was changed');
   },
   async check(site) {
     const isUnknown = lacksMemberList(site);
