@@ -89,5 +89,6 @@ export function saveDocuments(
  * opened, however recently it was used, and an edit then goes to a new document.
  */
 async function saveDocument(uri: vscode.Uri): Promise<boolean> {
-  return (await vscode.workspace.openTextDocument(uri)).save();
+  const document = await vscode.workspace.openTextDocument(uri);
+  return document.save();
 }
