@@ -28,12 +28,13 @@ export class PageLogs {
     return this.logs.logs.some(({ problem }) => problem === undefined);
   }
 
-  /** Says when the logs were read and, if they added nothing to the page's report, says that too. */
+  /** Says when the logs were read and, if the page's report shows no problem in them, says that too. */
   summarize({ findings, notChecked }: Report): string {
     const time = formatTime(this.at, Date.now());
+    // A message is left out of the report if another finding already covers its fault.
     const hasResult =
       [...findings, ...notChecked].some(({ system }) => system === LOG_SYSTEM) ||
-      findings.some(({ quotes = [] }) => quotes.length > 0);
+      findings.some(({ severity, quotes = [] }) => severity !== 'info' || quotes.length > 0);
     return hasResult
       ? l10n.t('logs read at {0}', time)
       : l10n.t('no known problem in the logs read at {0}', time);
