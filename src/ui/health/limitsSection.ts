@@ -283,7 +283,7 @@ export function toLimitsView(
     name: limit.name,
     title: limit.title,
     note: sentences(...describeTrend(limit), limit.note),
-    // A nearly empty bar would suggest room that nobody has measured.
+    // An assumed utilization gets no bar unless it is high, because a bar looks like a measurement.
     fraction: basisOf(limit) === 'assumed' && !isClose(limit) ? undefined : limit.share,
     isNear: (limit.share ?? 0) >= LIMIT_WARNING.share,
     isUnknown: isUnknownLimit(limit),
