@@ -57,8 +57,8 @@ export class PhaseReader {
     await resize?.introduce(observer);
     const members = readCurrentMembership(observer.model);
     const goal = resize?.goal ?? { membership: members, method: 'restarts' };
-    // Behind a load balancer, no name can be looked up, and `decide` says why.
-    const names = observer.sharedAddressProblem === undefined ? only : [];
+    // Without a member list, or behind a load balancer, no name can be looked up. `decide` says why.
+    const names = members.length > 0 && observer.sharedAddressProblem === undefined ? only : [];
     const namedIds = resize?.named ?? names.map((name) => this.findServer(name));
     await observer.look(false);
     const first = track({ ...UNTRACKED, goal, namedIds }, await this.observe());

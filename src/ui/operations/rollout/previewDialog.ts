@@ -90,8 +90,7 @@ function listActions(
   const actions: (Decision<Answer>['actions'][number] | false)[] = [
     canStart && { label: isResize ? title : l10n.t('Restart'), value: 'start' },
     !canStart && preview.verdict !== 'done' && showHealth,
-    !isResize &&
-      preview.rows.length !== 1 && { label: l10n.t('Choose Servers…'), value: 'servers' },
+    !isResize && preview.rows.length > 1 && { label: l10n.t('Choose Servers…'), value: 'servers' },
     // This changes the settings, so it must never be the default button of a mere preview.
     isPossible && isReadOnly && isEditable && { label: l10n.t('Allow Changes'), value: 'access' },
   ];

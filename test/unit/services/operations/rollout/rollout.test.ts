@@ -110,6 +110,17 @@ describe.concurrent('a rolling restart', { timeout: 60_000 }, () => {
     ]);
   });
 
+  it('says that nothing answers, instead of rejecting a server’s name', async (t) => {
+    const { ensemble, preview, run, restart, acted } = await setUp(t, { isEnsemble: false });
+    const [{ address }] = ensemble.servers;
+    await ensemble.stop();
+
+    const { verdict, explanation } = await preview(address);
+    t.expect(verdict).toBe('unknown');
+    t.expect(explanation[0]).toContain(`Nothing is listening at ${address}`);
+    t.expect([(await run(restart, { only: [address] })).ending, acted]).toEqual(['refused', []]);
+  });
+
   it('needs consent for a standalone server', async (t) => {
     const { preview, run, acted } = await setUp(t, { isEnsemble: false });
     t.expect((await preview()).verdict).toBe('consent');
