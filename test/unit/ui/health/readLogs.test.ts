@@ -14,10 +14,10 @@ const WORKING = printing('String(zlib.gunzipSync(fs.readFileSync(process.argv[1]
 const TYPO = 'dokcer logs {host}';
 const SUGGESTION = { pick: 'docker logs --tail 5000 CONTAINER' };
 
-function setUp(id: string, saved = '') {
+function setUp(id: string, saved = '', connectString = 'zk1:2181') {
   const setting = { read: () => saved, save: (text: string) => void (saved = text) };
   const connections = {
-    find: () => ({ origin: 'user', connectString: 'zk1:2181' }),
+    find: () => ({ origin: 'user', connectString }),
     commandSetting: () => setting,
   };
   const samplers = { get: () => ({ of() {} }) };
@@ -63,4 +63,15 @@ it('selects only the word that must be replaced', async ({ onTestFinished }) => 
   await setUp('selection').read([SUGGESTION, { type: TYPO }]);
   const { value = '', selection = [] } = input.mock.lastCall?.[0] ?? {};
   expect(value.slice(...selection)).toBe('CONTAINER');
+});
+
+it('offers files first only for a local server without a saved command', async () => {
+  const readFirstChoice = async (id: string, saved: string, connectString: string) => {
+    const { offered } = await setUp(id, saved, connectString).read([{ type: TYPO }], true);
+    return offered[0]?.[0]?.label;
+  };
+
+  expect(await readFirstChoice('local', '', 'localhost:2181')).toBe('Choose Files…');
+  expect(await readFirstChoice('local, saved', WORKING, 'localhost:2181')).toBe(WORKING);
+  expect(await readFirstChoice('remote', '', 'zk1:2181')).toMatch(/^ssh /);
 });

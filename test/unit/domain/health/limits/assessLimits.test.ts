@@ -19,7 +19,7 @@ import type {
 } from '../../../../../src/domain/health/monitoring/observations';
 import type { ZPath } from '../../../../../src/domain/znodes/path';
 import { toLimitsView } from '../../../../../src/ui/health/limitsSection';
-import { unreachable, type Values } from '../monitoring/samples';
+import { answered, unreachable, type Values } from '../monitoring/samples';
 import { detailsWith, observeThree } from '../rules/observations';
 
 /** The time of the last sample. */
@@ -370,4 +370,16 @@ test('advises allowing a command only if the whitelist may be why it failed', ()
 
   expect(report({ line: 'conf', to: 'zoo.cfg' })).toContain('allow conf');
   expect(report()).not.toContain('allow conf');
+});
+
+test('leaves the whitelist advice to the report if even mntr is refused', () => {
+  const remedy = { line: '4lw.commands.whitelist=*', to: 'zoo.cfg' };
+  const observations = observeThree(3, (_, id) => ({
+    ...answered(`s${id}`, id === 3 ? 'leader' : 'follower', { values: { znode_count: 5 } }),
+    refusals: [{ source: 'mntr', reason: 'not in the whitelist', remedy }],
+  }));
+
+  const notes = assess({ observations }).limits.map(({ note }) => note);
+  expect(notes).toHaveLength(7);
+  expect(notes.filter((note) => note.includes('whitelist'))).toEqual([]);
 });
