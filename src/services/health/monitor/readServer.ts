@@ -96,10 +96,11 @@ async function askLeader<T extends Pick<ServerMetrics, 'mode'> | undefined>(
   ask: () => Promise<T>,
 ): Promise<T> {
   // A server that isn't serving has no sessions, so ours would be on another at the same address.
-  const mayBeShared = isShared || id === undefined || address === connectedTo;
+  const expectsAnswer = isShared || address === connectedTo;
+  const mayBeShared = expectsAnswer || id === undefined;
   let last: { answer: T } | undefined;
   for (let attempt = 1; ; attempt++) {
-    const isFinal = attempt === (isShared ? MAX_SHARED_ATTEMPTS : MAX_DOUBTFUL_ATTEMPTS);
+    const isFinal = attempt === (expectsAnswer ? MAX_SHARED_ATTEMPTS : MAX_DOUBTFUL_ATTEMPTS);
     try {
       last = { answer: await ask() };
       const mode = last.answer?.mode;

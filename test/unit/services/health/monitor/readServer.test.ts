@@ -58,13 +58,13 @@ const read = (port: number, adminAt: number, timeoutMs = 2_000) =>
 
 describe('readServer', () => {
   it.each([
-    ['is known to be shared', true, 1],
-    ['also has our session', false, 1],
-    ['is no known member', false, undefined],
-  ])('looks past a server that is not serving, at an address that %s', async (_, isShared, id) => {
+    ['is known to be shared', true, 1, 9],
+    ['also has our session', false, 1, 9],
+    ['is no known member', false, undefined, 2],
+  ])('looks for a serving server at an address that %s', async (_, isShared, id, misses) => {
     let turn = 0;
     const balancer = createServer((socket) => {
-      const isServing = turn++ % 3 > 0;
+      const isServing = turn++ % (misses + 1) === misses;
       socket.on('data', (word) =>
         socket.end(!isServing ? NOT_SERVING : word.includes('srvr') ? SRVR : MNTR),
       );
