@@ -123,8 +123,12 @@ export const FAULTS = {
       await lab.start(6 - n - other);
     },
   },
-  'empty epoch file': { apply: damage((lab, n) => truncate(dataFile(lab, n, 'currentEpoch'))) },
+  'empty epoch file': {
+    rule: 'epoch-file',
+    apply: damage((lab, n) => truncate(dataFile(lab, n, 'currentEpoch'))),
+  },
   'damaged snapshots': {
+    rule: 'snapshot-missing',
     apply: damage(async (lab, n) => {
       for (const file of await history(lab, n, 'snapshot')) await truncate(file, 40);
     }),
