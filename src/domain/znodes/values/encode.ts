@@ -42,7 +42,7 @@ export function encodeValue(
     const closed = closeLayer(step, bytes, stages?.[i], codecs);
     const reopened = openLayer(step, closed, codecs);
     if (typeof reopened === 'string' || !equalBytes(reopened.bytes, bytes)) {
-      // A safeguard: no known input fails this round trip.
+      // A rule may put compressed data in a Java string, which can hold only text.
       return l10n.t('This text cannot be encoded as {0} without loss.', step);
     }
 

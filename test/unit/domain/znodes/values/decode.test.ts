@@ -235,7 +235,15 @@ describe('encodeValue', () => {
     );
   });
 
-  it('either round-trips the edited text or reports an unmappable character', () => {
+  it('refuses to put compressed data in a Java string', () => {
+    const empty = new Uint8Array();
+    const { coding } = decode(empty, rule({ chain: ['java-string', 'gzip'] }));
+    expect(encodeValue(coding, empty, utf8('a'), zlibCodecs)).toBe(
+      'This text cannot be encoded as java-string without loss.',
+    );
+  });
+
+  it('either round-trips the edited text or says why it can’t', () => {
     let written = 0;
     fc.assert(
       fc.property(wrapped, anyRule, fc.string({ unit: 'grapheme' }), (data, entry, typed) => {
@@ -246,7 +254,10 @@ describe('encodeValue', () => {
         const text = utf8(typed);
         const again = encodeValue(coding, data, text, zlibCodecs);
         if (!(again instanceof Uint8Array)) {
-          expect(again).toContain('cannot represent');
+          const isBinaryInString = /java-string,(?!base64)/.test(coding.chain.join());
+          expect(again).toMatch(
+            isBinaryInString ? /cannot represent|without loss/ : /cannot represent/,
+          );
           return;
         }
 
