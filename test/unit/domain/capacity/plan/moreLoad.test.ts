@@ -151,3 +151,13 @@ test.each<[string, Loads, Loads]>([
   expect(orders).not.toContain(undefined);
   expect(listShrunk(...orders)).toEqual([]);
 });
+
+test('a nearly full heap does not take away the network’s margin', () => {
+  const cluster = { tables: 1500, shards: 2, replicas: 60, insertsPerSecond: 15 };
+  const speeds = [72, 216].map(
+    (partitions) =>
+      order({ clickhouse: { ...cluster, partitions } }, { voters: 5, restartGoalSeconds: 60 })
+        ?.network.size,
+  );
+  expect(speeds).toEqual([1250e6, 1250e6]);
+});
