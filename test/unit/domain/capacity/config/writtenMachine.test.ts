@@ -114,7 +114,11 @@ describe('the files of any plan', { timeout: 600_000 }, () => {
         const { load, sizing } = kept.computed;
         expect(heap).toBeLessThanOrEqual(0.75 * owned.memoryBytes);
         // If the connections alone fill the machine, no heap fits.
-        if (heap === 0) return expect(describeAnswer(kept).headline).toContain('too small');
+        if (heap === 0) {
+          expect(describeAnswer(kept).headline).toContain('too small');
+          return;
+        }
+
         expect(memoryFor(heap, { ...load, ...sizing.heap, tls })).toBeLessThanOrEqual(
           runsOn === 'kubernetes' ? allocatableMemory(owned.memoryBytes) : owned.memoryBytes,
         );

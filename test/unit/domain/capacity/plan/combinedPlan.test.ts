@@ -53,6 +53,7 @@ function readSettings(evaluated: EvaluatedPlan) {
     maxSessionTimeout: read('maxSessionTimeout', 20 * tick),
     maxClientCnxns: read('maxClientCnxns', 60) || Infinity,
     maxBuffer: read('jute.maxbuffer', 0xfffff),
+    snapCount: read('snapCount', 100_000),
     initMs: read('initLimit') * tick,
     syncMs: read('syncLimit') * tick,
     heapBytes: read('ZK_SERVER_HEAP') * 2 ** 20,
@@ -91,7 +92,12 @@ it('a combined plan satisfies the plan of each of its applications', { tags: 'sl
         expect(granted[key], `${key} for ${name}`).toBeGreaterThanOrEqual(wanted[key]);
       }
 
-      expect(granted.initMs, name).toBeGreaterThan(own.computed.sizing.timeouts.followerStartMs);
+      // A follower replays as many transactions as the shared `snapCount` allows.
+      const { snapCount } = granted;
+      const { sizing } = evaluateOrThrow(
+        inputOf({ uses, ensemble: { ...ensemble, snapCount } }),
+      ).computed;
+      expect(granted.initMs, name).toBeGreaterThan(sizing.timeouts.followerStartMs);
 
       const missed = listMisses(inputOf({ uses, ensemble: { ...ensemble, ...servers } }));
       expect(missed, `${name} on the shared servers`).toEqual([]);

@@ -1,6 +1,7 @@
 import { assert, property } from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { PlanInput } from '../../../../../src/domain/capacity/inputs/inputFields';
+import { MAX_CORES } from '../../../../../src/domain/capacity/plan/ensembleDesign';
 import { evaluate } from '../../../../../src/domain/capacity/plan/evaluate';
 import {
   findNearestPlan,
@@ -152,8 +153,8 @@ const withBestServers = (document: { readonly ensemble: object }): object => ({
     observers: 0,
     logDevice: 'nvme',
     dedicatedLogDevice: true,
-    // An open core count has no limit, but a stated one is only raised to a common machine's.
-    cores: 'cores' in document.ensemble ? 64 : 0,
+    // The planner never offers more, because requests pass through single threads.
+    cores: MAX_CORES,
     memoryBytes: 0,
     heapBytes: 0,
     diskBytes: 0,
