@@ -64,6 +64,10 @@ export class FakeClient implements CacheClient {
     return this.requests.length;
   }
 
+  getDistanceMs(): number {
+    return 0;
+  }
+
   /** All watches currently registered on the server. */
   get watched(): string[] {
     const { data, children } = this.armed;

@@ -63,6 +63,12 @@ export async function connected(
   return watched;
 }
 
+/** Waits until a client has measured the distance that a proxy adds. A busy machine measures more. */
+export async function expectDistance(client: ZkClient, roundTripMs: number): Promise<void> {
+  // The proxy's clock counts whole milliseconds.
+  await until('the distance is measured', () => client.getDistanceMs() >= roundTripMs - 2);
+}
+
 /**
  * Runs `cut` and waits for the client to notice the disconnect. It may have reconnected by then.
  */

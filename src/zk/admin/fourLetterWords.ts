@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Disposable } from '../../base/disposable';
 import * as l10n from '../../base/l10n';
 import { sentences } from '../../domain/common/joinText';
@@ -40,6 +41,12 @@ const MAX_ERROR_CHARS = 200;
 /** The start of a TLS alert (RFC 8446 §5.1), which means we sent plaintext to a TLS port. */
 const TLS_ALERT = '\u0015\u0003';
 
+/**
+ * `ssh -L` and `kubectl port-forward` accept a connection before they reach the server. This is time
+ * enough for that, even between continents.
+ */
+const TUNNEL_SETUP_MS = 250;
+
 /** Maps `host:port` to `user:password`. */
 const sandboxLogins = new Map<string, string>();
 
@@ -73,6 +80,26 @@ export async function sendFourLetterWord(
 }
 
 /**
+ * Times `srvr`, which a server answers ahead of its request queue. Setting up the connection doesn't
+ * count.
+ * @returns the network's round trip, in milliseconds
+ * @throws ServerCommandError, or the signal's reason if aborted
+ */
+export const measureRoundTrip = (
+  server: HostPort,
+  options: ServerCommandOptions,
+): Promise<number> =>
+  exchange(server, options, async (socket) => {
+    await sleep(TUNNEL_SETUP_MS);
+    const start = performance.now();
+    socket.write(withLogin('srvr', server));
+    const text = (await readStream(socket)).toString('utf8');
+    const problem = detectResponseError('srvr', text, formatHost(server));
+    if (problem) throw problem;
+    return performance.now() - start;
+  });
+
+/**
  * Sends `wchc`, which lists every data watch by session. It can stall a server, so send it only at
  * the user's request.
  * @throws ServerCommandError, or the signal's reason if aborted
@@ -98,6 +125,9 @@ export const restartSimulatedServer = (
   server: HostPort,
   options: ServerCommandOptions,
 ): Promise<string> => query('boot', server, options);
+
+const withLogin = (word: Word, server: HostPort): string =>
+  word + (sandboxLogins.get(formatHost(server)) ?? '');
 
 const describeRefusal = (server: string, word: string, list: string): string =>
   sentences(l10n.t('{0} refuses {1}.', server, word), describeAllowing(word, list));
@@ -126,7 +156,7 @@ async function fetchResponse(
   try {
     const bytes = await exchange(server, options, (socket) => {
       // Don't half-close the socket, or the server would drop the connection before responding.
-      socket.write(word + (sandboxLogins.get(formatHost(server)) ?? ''));
+      socket.write(withLogin(word, server));
       return readStream(socket, options.maxBytes);
     });
     return bytes.toString('utf8');

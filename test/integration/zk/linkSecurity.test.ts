@@ -17,8 +17,9 @@ import { ScriptedUser, type Answer } from '../../fakes/scriptedUser';
 import { enter, moreOptions, NOTHING_FOUND, pick, SAVE } from '../../fakes/wizard';
 import { saveConnections } from '../../tools/savedConnections';
 import { freePorts } from '../../tools/zookeeper/ports.mjs';
+import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import { startStandalone } from '../../tools/zookeeper/server.mjs';
-import { bytes, closeAll, connected, path } from '../engineSupport';
+import { bytes, closeAll, connected, expectDistance, path } from '../engineSupport';
 import { Terminal } from '../terminal';
 import { makeTlsFiles, OTHER_PASSPHRASE, PASSPHRASE, type TlsFiles } from '../tlsFiles';
 import { program, zkwInProcess } from '../zkwProcess';
@@ -101,6 +102,17 @@ test.each(['trust.jks', 'trust.jceks'])(
     expect(await client.whoAmI()).toContainEqual({ scheme: 'x509', user: 'CN=zk-client' });
   },
 );
+
+test('measures the distance with TLS and SASL', async ({ onTestFinished }) => {
+  const proxy = await startProxy({ host: '127.0.0.1', port: securePort });
+  onTestFinished(() => proxy.stop());
+  proxy.latency(40);
+  const { client } = await connected(`localhost:${proxy.port}`, {
+    tls: { caFile: tls.file('trust.jks'), passphrase: PASSPHRASE },
+    sasl: { mechanism: 'DIGEST-MD5', username: 'bob', password: 'bob secret' },
+  });
+  await expectDistance(client, 80);
+});
 
 const secure = (): string => `localhost:${securePort}/app`;
 

@@ -12,9 +12,18 @@ import { sendFourLetterWord } from '../../../src/zk/admin/fourLetterWords';
 import { connectThroughSsh } from '../../../src/zk/transport/ssh';
 import { saveConnections } from '../../tools/savedConnections';
 import { startSshServers } from '../../tools/ssh.mjs';
+import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';
-import { bytes, closeAll, connected, errorOf, newClient, path } from '../engineSupport';
+import {
+  bytes,
+  closeAll,
+  connected,
+  errorOf,
+  expectDistance,
+  newClient,
+  path,
+} from '../engineSupport';
 import { zkw } from '../zkwProcess';
 
 const ZKW = join(import.meta.dirname, '../../../dist/cli.js');
@@ -65,6 +74,13 @@ it('shares one tunnel through a jump host for sessions and four-letter words', a
   const answer = await sendFourLetterWord('127.0.0.1', port, 'srvr', through('inner'));
   expect(answer).toContain('Mode: standalone');
   expect(await tunnels()).toHaveLength(1);
+});
+
+it('measures the distance through the tunnel', async () => {
+  const proxy = await startProxy(server);
+  onTestFinished(() => proxy.stop());
+  proxy.latency(40);
+  await expectDistance((await connected(proxy.connectString, through('inner'))).client, 80);
 });
 
 it.each([

@@ -63,6 +63,7 @@ async function check(
     getChildren: readOne('getChildren'),
     exists: (path: ZPath) => travel().then(() => read({ type: 'getData', path })?.stat),
     readMany: (steps: ReadStep[]) => travel().then(() => steps.map(read)),
+    getDistanceMs: () => ROUND_TRIP_MS,
   } as unknown as ZkReader;
 
   const start = Date.now();
@@ -85,42 +86,34 @@ it.for<[string, number[]]>([
   ['bushy', [4, 11, 10, 10, 10]],
   ['shaped like Kafka’s topics', [1_000, 1, 24, 1]],
   ['deep', [100, 1, 1, 1, 1, 5, 1, 1, 2, 1, 1, 2, 1, 20]],
-])(
-  'reads 50,000 znodes once, within the default time, if the tree is %s',
-  { tags: 'slow' },
-  async ([, widths]) => {
-    const { znodes, size, notChecked, repeats, seconds } = await check(listLeaves(widths));
-    expect([znodes, notChecked, repeats]).toEqual([size, [], 0]);
-    expect(seconds).toBeLessThan(30);
-  },
-);
+])('reads 50,000 znodes once, within the default time, if the tree is %s', async ([, widths]) => {
+  const { znodes, size, notChecked, repeats, seconds } = await check(listLeaves(widths));
+  expect([znodes, notChecked, repeats]).toEqual([size, [], 0]);
+  expect(seconds).toBeLessThan(30);
+});
 
-it(
-  'finds an application anywhere, wherever the scan stops, if the two budgets cover the tree',
-  { tags: 'slow' },
-  async () => {
-    const leaves = [
-      ...listLeaves([3, 260]),
-      ...listLeaves([260], '/data/n0/n1'),
-      ...listLeaves([30, 30], '/more'),
-    ];
-    for (const parent of [
-      '/data/n0/n1/n99',
-      '/data/n0/n0',
-      '/data/n1/n99',
-      '/data/n2/n7',
-      '/more/n29/n29',
-    ]) {
-      for (const maxZnodes of [1_100, 1_500, 1_750, 1_820, 1_880, 1_950, 5_000]) {
-        const { applications, notChecked } = await check([...leaves, ...listKafka(parent)], {
-          maxZnodes,
-        });
-        const searchGaps = notChecked.filter(({ system }) => system === 'applications');
-        expect([applications, searchGaps], `${parent}, ${maxZnodes}`).toEqual([['Kafka'], []]);
-      }
+it('finds an application anywhere, wherever the scan stops, if the two budgets cover the tree', async () => {
+  const leaves = [
+    ...listLeaves([3, 260]),
+    ...listLeaves([260], '/data/n0/n1'),
+    ...listLeaves([30, 30], '/more'),
+  ];
+  for (const parent of [
+    '/data/n0/n1/n99',
+    '/data/n0/n0',
+    '/data/n1/n99',
+    '/data/n2/n7',
+    '/more/n29/n29',
+  ]) {
+    for (const maxZnodes of [1_100, 1_500, 1_750, 1_820, 1_880, 1_950, 5_000]) {
+      const { applications, notChecked } = await check([...leaves, ...listKafka(parent)], {
+        maxZnodes,
+      });
+      const searchGaps = notChecked.filter(({ system }) => system === 'applications');
+      expect([applications, searchGaps], `${parent}, ${maxZnodes}`).toEqual([['Kafka'], []]);
     }
-  },
-);
+  }
+});
 
 it.each(['/zz/kafka', '/data/n0/n10'])(
   'finds an application at %s, although most of the tree stays unread',
