@@ -5,9 +5,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { formatCount } from '../../src/domain/common/numbers';
 import type { ReportJson } from '../../src/domain/findings/reportText';
-import { closeAll, connected, path } from '../integration/engineSupport';
+import { readTreeInBatches } from '../../src/services/znodes/subtree/readTree';
+import { RateLimiter } from '../../src/zk/api/rateLimiter';
+import { connected, path } from '../integration/engineSupport';
 import { nameChange, zkw } from '../integration/zkwProcess';
 import {
   listFolders,
@@ -17,24 +18,15 @@ import {
   searchNames,
   showRing,
 } from '../integration/znodes/editorReads';
-import { startDistantLink, type Traffic } from '../tools/zookeeper/roundTrips';
-import { startStandalone } from '../tools/zookeeper/server.mjs';
+import { startDistantLink } from '../tools/zookeeper/roundTrips';
 import { createZnodes } from './createZnodes';
-import { record, wallMs } from './measure';
-import { runZkCli, runZkw } from './programs';
+import { describeCost, recordBudget, ROUND_TRIP_MS, startDistantServer } from './distantServer';
+import { median, record, wallMs } from './measure';
+import { runZkw } from './programs';
 
-const ROUND_TRIP_MS = 80;
-
-const server = await startStandalone({ heap: '1g', tickTime: 2000 });
-const { client } = await connected(server.connectString);
-const link = await startDistantLink(server, ROUND_TRIP_MS);
-const at = link.connectString;
+const { server, client, at, measure, measureZkw } = await startDistantServer();
 const folder = mkdtempSync(join(tmpdir(), 'zkw-remote-'));
-afterAll(async () => {
-  link.stop();
-  rmSync(folder, { recursive: true });
-  await closeAll().finally(() => server.stop());
-});
+afterAll(() => rmSync(folder, { recursive: true }));
 
 await createZnodes(client, [
   ...listFolders('/large', { folders: 50, children: 1_000 }),
@@ -43,31 +35,6 @@ await createZnodes(client, [
   ['/services'],
   ...listInstances('/services/web', 200),
 ]);
-
-interface Cost extends Traffic {
-  readonly seconds: number;
-}
-
-async function measure(task: () => Promise<unknown>): Promise<Cost> {
-  link.take();
-  const seconds = (await wallMs(task)) / 1_000;
-  return { seconds, ...link.take() };
-}
-
-/** Measures `zkw`, and checks that its output has the expected text. */
-const measureZkw = (expected: string, ...args: string[]): Promise<Cost> =>
-  measure(async () => {
-    const { stdout, stderr } = await runZkw(args);
-    expect((stdout + stderr).includes(expected), `${args[0]}: ${stderr}`).toBe(true);
-  });
-
-const describeCost = (what: string, { seconds, trips, requests }: Cost): string =>
-  `${what}: ${seconds.toFixed(1)} s, ${formatCount(trips)} trips, ${formatCount(requests)} requests`;
-
-function recordBudget(what: string, cost: Cost, unit: keyof Cost, budget: number): void {
-  const row = { unit, ours: cost[unit], against: 'its budget', theirs: budget, target: 1 };
-  record({ what: describeCost(what, cost), ...row });
-}
 
 it('browses', async () => {
   const session = await openSession(at);
@@ -92,24 +59,44 @@ it('browses', async () => {
   await search;
 });
 
-it('reads 50,000 znodes', async () => {
-  const last = '/large/t49/part_999';
-  const find = await measureZkw(last, 'find', at, '/large', '--text', 'id=49.999;');
-  recordBudget('Find in 50,000 znodes', find, 'trips', 120);
-  recordBudget('Sizes of them', await measureZkw('50051\t', 'sizes', at, '/large'), 'trips', 120);
-
+it('reads 50,000 znodes, beside the same read nearby', async () => {
   const file = join(folder, 'large.yaml');
-  const exported = await measureZkw('', 'export', at, '/large', '-o', file);
-  recordBudget('Export them', exported, 'trips', 240);
-  const unchanged = {
-    'Compare them with the export': ['diff', file, at, '/large'],
-    'Preview its import': ['import', file, at, '/large', '--dry-run'],
+  /** `@` stands for the server's address. */
+  const compare = async (what: string, expected: string, ...args: string[]): Promise<void> => {
+    const measureAt = (address: string) =>
+      measureZkw(expected, ...args.map((arg) => (arg === '@' ? address : arg)));
+    const nearby = await measureAt(server.connectString);
+    const far = await measureAt(at);
+    const peer = { against: 'the same nearby', theirs: nearby.seconds, target: 2 };
+    record({ what: describeCost(what, far), unit: 's', ours: far.seconds, ...peer });
   };
-  for (const [what, args] of Object.entries(unchanged)) {
-    const cost = await measureZkw('', ...args);
-    const peer = { against: 'the export', theirs: exported.trips, target: 1.5 };
-    record({ what: describeCost(what, cost), unit: 'trips', ours: cost.trips, ...peer });
-  }
+
+  const last = '/large/t49/part_999';
+  await compare('Find in 50,000 znodes', last, 'find', '@', '/large', '--text', 'id=49.999;');
+  await compare('Sizes of them', '50051\t', 'sizes', '@', '/large');
+  await compare('Export them', '', 'export', '@', '/large', '-o', file);
+  await compare('Compare them with the export', '', 'diff', file, '@', '/large');
+  await compare('Preview its import', '', 'import', file, '@', '/large', '--dry-run');
+});
+
+it('opens a value during Find', async () => {
+  const { client: far } = await connected(at);
+  const top = path('/large');
+  const click = () => wallMs(() => far.getData(top));
+  const idle = [await click(), await click(), await click()];
+
+  const clicks: Promise<number>[] = [];
+  // This interval doesn't divide the round trip, so that the clicks meet every phase.
+  const timer = setInterval(() => clicks.push(click()), 203);
+  const options = { rateLimiter: new RateLimiter({ perSecond: 'adaptive' }), data: true };
+  let znodes = 0;
+  for await (const batch of readTreeInBatches(far, top, options)) znodes += batch.length;
+  clearInterval(timer);
+  expect(znodes).toBe(50_051);
+
+  const peer = { against: 'a round trip', theirs: median(idle), target: 1.3 };
+  const ours = median(await Promise.all(clicks));
+  record({ what: 'A click during Find', unit: 'ms, median', ours, ...peer });
 });
 
 it('checks 50,000 znodes, twice as far away', async ({ onTestFinished }) => {
@@ -146,46 +133,4 @@ it('changes 2,000 znodes', async () => {
   await change('Delete them', 60, 'rm', '-r', at, '/copy');
   await change('Undo the deletion', 60, 'undo', at, ...(await lastChange()));
   expect(await client.countDescendants(path('/copy'))).toBe(2_020);
-});
-
-it('deletes 50,000 znodes', async () => {
-  recordBudget(
-    'Delete 50,000 znodes',
-    await measureZkw('', 'rm', '-r', at, '/large'),
-    'requests',
-    53_000,
-  );
-  expect(await client.exists(path('/large'))).toBeUndefined();
-});
-
-// zkCli takes a round trip per znode, so its tree has to be small.
-it('lists and deletes 500 znodes, beside zkCli', async () => {
-  const measureBoth = async (run: typeof runZkw, list: string[], remove: string[]) => {
-    await createZnodes(client, listFolders('/small', { folders: 10, children: 49 }));
-    const listing = await measure(async () =>
-      expect((await run(list)).stdout).toContain('/small/t9/part_48'),
-    );
-    const deletion = await measure(() => run(remove));
-    expect(await client.exists(path('/small'))).toBeUndefined();
-    return { listing, deletion };
-  };
-
-  const ours = await measureBoth(runZkw, ['ls', '-R', at, '/small'], ['rm', '-r', at, '/small']);
-  const theirs = await measureBoth(
-    (args) => runZkCli(at, args),
-    ['ls', '-R', '/small'],
-    ['deleteall', '/small'],
-  );
-
-  const compare = (task: keyof typeof ours, what: string, against: string): void =>
-    record({
-      what: describeCost(what, ours[task]),
-      unit: 's',
-      ours: ours[task].seconds,
-      against: `${against}, ${formatCount(theirs[task].trips)} trips`,
-      theirs: theirs[task].seconds,
-      target: 0.1,
-    });
-  compare('listing', 'zkw ls -R, 500 znodes', 'zkCli ls -R');
-  compare('deletion', 'zkw rm -r, with undo', 'zkCli deleteall');
 });

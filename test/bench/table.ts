@@ -5,16 +5,25 @@ import type { Row } from './measure';
 const HEADER = ['Benchmark', 'Ours', 'Theirs', 'Unit', 'Against', 'Ratio', 'Target'];
 const NUMBER_COLUMNS = new Set([1, 2, 5]);
 
-/** Ends `npm run bench` with one table of the recorded rows and the failures. */
+/** Prints each file's rows as soon as it ends, so an interrupted run has figures, and then all rows. */
 export default class TableReporter implements Reporter {
-  onTestRunEnd(modules: readonly TestModule[]): void {
-    const sorted = modules.toSorted((a, b) => a.moduleId.localeCompare(b.moduleId));
-    const lines = [HEADER, ...sorted.flatMap(linesOf)];
-    const widths = HEADER.map((_, at) => Math.max(...lines.map((line) => line[at]?.length ?? 0)));
-    const pad = (cell: string, at: number): string =>
-      NUMBER_COLUMNS.has(at) ? cell.padStart(widths[at] ?? 0) : cell.padEnd(widths[at] ?? 0);
-    console.log(lines.map((line) => line.map(pad).join('  ').trimEnd()).join('\n'));
+  onTestModuleEnd(module: TestModule): void {
+    printTable([module]);
   }
+
+  onTestRunEnd(modules: readonly TestModule[]): void {
+    if (modules.length > 1) {
+      printTable(modules.toSorted((a, b) => a.moduleId.localeCompare(b.moduleId)));
+    }
+  }
+}
+
+function printTable(modules: readonly TestModule[]): void {
+  const lines = [HEADER, ...modules.flatMap(linesOf)];
+  const widths = HEADER.map((_, at) => Math.max(...lines.map((line) => line[at]?.length ?? 0)));
+  const pad = (cell: string, at: number): string =>
+    NUMBER_COLUMNS.has(at) ? cell.padStart(widths[at] ?? 0) : cell.padEnd(widths[at] ?? 0);
+  console.log(`\n${lines.map((line) => line.map(pad).join('  ').trimEnd()).join('\n')}\n`);
 }
 
 function linesOf(module: TestModule): string[][] {

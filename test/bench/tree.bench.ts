@@ -1,7 +1,7 @@
 import { afterAll, expect, it } from 'vitest';
 import { startProxy, type Proxy } from '../tools/zookeeper/proxy.mjs';
 import { createChurnData, repeat, startChurn } from '../ui/support/churn';
-import { connect, local, openScene } from '../ui/support/scene';
+import { connect, disconnect, local, openScene } from '../ui/support/scene';
 import { inTurns, quantile, record } from './measure';
 
 const ROUNDS = 5;
@@ -21,6 +21,16 @@ const EXPAND = `async (label) => {
   while (!rows().some((item) => item.getAttribute('aria-level') === level)) {
     await new Promise((drawn) => requestAnimationFrame(drawn));
   }
+  return performance.now() - start;
+}`;
+
+/** Like `EXPAND`, for a closed connection. It ends when a znode's row is drawn. */
+const CONNECT = `async (label) => {
+  const rows = () => [...document.querySelectorAll('.sidebar .monaco-list-row')];
+  const find = (name) => rows().find((row) => row.querySelector('.label-name')?.textContent === name);
+  const start = performance.now();
+  find(label).click();
+  while (!find('calm')) await new Promise((drawn) => requestAnimationFrame(drawn));
   return performance.now() - start;
 }`;
 
@@ -55,9 +65,23 @@ const scene = await openScene({
 afterAll(() => scene.close().finally(() => link.stop()));
 const { workbench, kazoo } = scene;
 const { page } = workbench;
-await connect(workbench);
+
+it('shows the first rows after connecting', async () => {
+  const timeAt = (roundTripMs: number) => async () => {
+    link.latency(roundTripMs / 2);
+    const ms = await page.evaluate<number>(`(${CONNECT})('Local')`);
+    link.latency(0);
+    await disconnect(workbench);
+    return ms;
+  };
+
+  const times = await inTurns(ROUNDS, { ours: timeAt(80), theirs: timeAt(0) });
+  const what = 'tree: connect at 80 ms, to the first rows';
+  record({ ...times, what, unit: 'ms', against: 'the same nearby', target: 2 });
+});
 
 it('expands a znode with many children as fast as one with a page of them', async () => {
+  await connect(workbench);
   // Each round takes another znode, which nothing has cached.
   const expandNext =
     (name: string, round = 0) =>

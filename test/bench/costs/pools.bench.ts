@@ -13,14 +13,14 @@ import {
   CACHE_REQUESTS_PER_CORE,
   QUEUE_BATCH_BYTES,
   QUEUE_BYTES_PER_CORE,
-} from '../../src/domain/capacity/pool/serverSizes';
-import { javaWithKafka } from '../tools/applications/kafka';
-import { createDirectory, Service } from '../tools/applications/service';
-import { freePorts, listens } from '../tools/zookeeper/ports.mjs';
-import { QUICK_JVM } from '../tools/zookeeper/prepare.mjs';
-import { startStandalone } from '../tools/zookeeper/server.mjs';
-import { chooseTwoCores, cpuSeconds } from './cpu';
-import { median, record } from './measure';
+} from '../../../src/domain/capacity/pool/serverSizes';
+import { javaWithKafka } from '../../tools/applications/kafka';
+import { createDirectory, Service } from '../../tools/applications/service';
+import { freePorts, listens } from '../../tools/zookeeper/ports.mjs';
+import { QUICK_JVM } from '../../tools/zookeeper/prepare.mjs';
+import { startStandalone } from '../../tools/zookeeper/server.mjs';
+import { chooseTwoCores, cpuSeconds } from '../cpu';
+import { median, record } from '../measure';
 
 const run = promisify(execFile);
 const [SERVER_CORE, CLIENT_CORE] = chooseTwoCores();

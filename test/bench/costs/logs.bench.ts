@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import { program } from '../integration/zkwProcess';
-import { record } from './measure';
+import { program } from '../../integration/zkwProcess';
+import { record } from '../measure';
 import { runNode } from './runNode';
 
-const FIXTURE = join(import.meta.dirname, '../fixtures/logs/quorum-lost.log.gz');
+const FIXTURE = join(import.meta.dirname, '../../fixtures/logs/quorum-lost.log.gz');
 const MB = 1e6;
 const MEGABYTES = 200;
 const READ_LINES = `require('readline').createInterface(process.stdin).on('line', () => {})`;

@@ -7,10 +7,10 @@ import { build } from 'esbuild';
  * @param paths relative to `src/`, without the extension
  */
 export async function importBundled<Exports>(...paths: [string, ...string[]]): Promise<Exports> {
-  const outfile = join(import.meta.dirname, `../output/${basename(paths[0])}.cjs`);
+  const outfile = join(import.meta.dirname, `../../output/${basename(paths[0])}.cjs`);
   const stdin = {
-    contents: paths.map((path) => `export * from './${path}';`).join('\n'),
-    resolveDir: join(import.meta.dirname, '../../src'),
+    contents: paths.map((path) => `export * from '../${path}';`).join('\n'),
+    resolveDir: join(import.meta.dirname, '../../../src'),
   };
   await build({ stdin, outfile, bundle: true, platform: 'node' });
   return createRequire(import.meta.url)(outfile) as Exports;

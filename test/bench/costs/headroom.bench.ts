@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { Random } from '../../src/base/random';
-import { sum } from '../../src/domain/common/arithmetic';
-import type * as Headroom from '../../src/domain/rings/headroom';
-import type * as Placements from '../../src/domain/rings/placement/createPlacement';
-import { cpuMs } from '../tools/cpuTime';
-import { ok, servers } from '../unit/domain/rings/placement/place';
+import { Random } from '../../../src/base/random';
+import { sum } from '../../../src/domain/common/arithmetic';
+import type * as Headroom from '../../../src/domain/rings/headroom';
+import type * as Placements from '../../../src/domain/rings/placement/createPlacement';
+import { cpuMs } from '../../tools/cpuTime';
+import { ok, servers } from '../../unit/domain/rings/placement/place';
+import { median, record } from '../measure';
 import { importBundled } from './bundle';
-import { median, record } from './measure';
 
 const SERVERS = servers(1_000);
 const random = new Random(1);

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { closeAll, connected } from '../integration/engineSupport';
-import { program } from '../integration/zkwProcess';
-import { startStandalone, type ZkServer } from '../tools/zookeeper/server.mjs';
-import { chooseTwoCores } from './cpu';
-import { createZnodes, type Znode } from './createZnodes';
-import { inTurns, quantile, record } from './measure';
+import { closeAll, connected } from '../../integration/engineSupport';
+import { program } from '../../integration/zkwProcess';
+import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs';
+import { chooseTwoCores } from '../cpu';
+import { createZnodes, type Znode } from '../createZnodes';
+import { inTurns, quantile, record } from '../measure';
 import { runNode } from './runNode';
 
 const CHILDREN = 1_000;

@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { it, onTestFinished } from 'vitest';
-import { onlyIf } from '../tools/onlyIf';
-import { startStandalone } from '../tools/zookeeper/server.mjs';
-import { quantile, record } from './measure';
+import { onlyIf } from '../../tools/onlyIf';
+import { startStandalone } from '../../tools/zookeeper/server.mjs';
+import { quantile, record } from '../measure';
 
-const ZKW = join(import.meta.dirname, '../../dist/cli.js');
+const ZKW = join(import.meta.dirname, '../../../dist/cli.js');
 const GET_DATA = 4;
 
 /** Yields each packet of a loopback capture (pcap) with its timestamp in ms, ports and payload. */

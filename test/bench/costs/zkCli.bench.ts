@@ -1,11 +1,11 @@
 // Times whole processes on loopback. `remote.bench.ts` compares them at a distance.
 
 import { afterAll, expect, it } from 'vitest';
-import { closeAll, connected, path } from '../integration/engineSupport';
-import { startStandalone } from '../tools/zookeeper/server.mjs';
-import { createZnodes, type Znode } from './createZnodes';
-import { inTurns, record, wallMs } from './measure';
-import { runProgram, runZkCli, runZkw } from './programs';
+import { closeAll, connected, path } from '../../integration/engineSupport';
+import { startStandalone } from '../../tools/zookeeper/server.mjs';
+import { createZnodes, type Znode } from '../createZnodes';
+import { inTurns, record, wallMs } from '../measure';
+import { runProgram, runZkCli, runZkw } from '../programs';
 
 const VALUE = 'x'.repeat(100);
 

@@ -1,11 +1,11 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { checkApplications } from '../../src/services/health/check/checkApplications';
-import { readTree } from '../../src/services/znodes/subtree/readTree';
-import { RateLimiter } from '../../src/zk/api/rateLimiter';
-import { closeAll, connected, path } from '../integration/engineSupport';
-import { startStandalone } from '../tools/zookeeper/server.mjs';
-import { createZnodes, type Znode } from './createZnodes';
-import { inTurns, record, wallMs } from './measure';
+import { checkApplications } from '../../../src/services/health/check/checkApplications';
+import { readTree } from '../../../src/services/znodes/subtree/readTree';
+import { RateLimiter } from '../../../src/zk/api/rateLimiter';
+import { closeAll, connected, path } from '../../integration/engineSupport';
+import { startStandalone } from '../../tools/zookeeper/server.mjs';
+import { createZnodes, type Znode } from '../createZnodes';
+import { inTurns, record, wallMs } from '../measure';
 
 const TABLES = 100;
 const PARTS_PER_REPLICA = 500;

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import type * as Ours from '../../src/domain/rings/placement/createPlacement';
-import { cpuMs } from '../tools/cpuTime';
-import { ensureHashRing } from '../tools/placement/hashRing.mjs';
+import type * as Ours from '../../../src/domain/rings/placement/createPlacement';
+import { cpuMs } from '../../tools/cpuTime';
+import { ensureHashRing } from '../../tools/placement/hashRing.mjs';
+import { inTurns, record } from '../measure';
 import { importBundled } from './bundle';
-import { inTurns, record } from './measure';
 
 const SERVERS = Array.from({ length: 1_000 }, (_, i) => `10.0.${i >> 8}.${i & 255}:11212`);
 const KEYS = Array.from({ length: 100_000 }, (_, i) => `session:${i * 7919}:profile`);
