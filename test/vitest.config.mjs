@@ -4,7 +4,7 @@ import { delimiter } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { searchPath } from './tools/programs/find.mjs';
-import { SUITES, UI_FEATURES } from './tools/suites.mjs';
+import { JOURNEY_TAG, SUITES, UI_FEATURES } from './tools/suites.mjs';
 import { WORKERS } from './tools/workers.mjs';
 import { NEWEST_RELEASE } from './tools/zookeeper/install.mjs';
 
@@ -33,7 +33,7 @@ const project = (name, include, seconds, workers = 1, zookeeper) => ({
     testTimeout: seconds * 1000,
     hookTimeout: 120_000,
     maxWorkers: workers,
-    tags: (name === 'ui' ? UI_FEATURES : ['slow']).map((tag) => ({ name: tag })),
+    tags: (name === 'ui' ? [...UI_FEATURES, JOURNEY_TAG] : []).map((tag) => ({ name: tag })),
     setupFiles: ['seeds', 'stateFolder', 'reservedNames'].map((file) => `test/tools/${file}.ts`),
     env: {
       PATH: searchPath().join(delimiter),
@@ -72,6 +72,7 @@ export default defineConfig({
       project('integration-3.9', filesOf('integration-3.9'), 180, WORKERS, NEWEST_RELEASE),
       project('ui', ['test/ui/*.test.ts'], 180, WORKERS),
       project('bench', ['test/bench/*.bench.ts'], 600),
+      project('bench-costs', ['test/bench/costs/*.bench.ts'], 600),
       project('calibration', ['test/bench/model/*.bench.ts'], 600),
       project('pictures', ['test/pictures/*.test.ts'], 300),
     ],

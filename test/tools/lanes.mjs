@@ -6,7 +6,7 @@ import { appendFileSync, closeSync, openSync, readFileSync, writeFileSync } from
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { provide } from './programs/provide.mjs';
-import { trackProgress } from './progress.mjs';
+import { printProgress, trackProgress } from './progress.mjs';
 import { broken, PROJECT } from './suites.mjs';
 
 /** @typedef {import('./programs/provide.mjs').Missing} Missing */
@@ -41,6 +41,7 @@ export async function runSuites(runs, lanes, folder) {
       const result = verdict ?? (await runSuite(run, missing, folder));
       const seconds = Math.round((Date.now() - start) / 1000);
       outcomes[runs.indexOf(run)] = { name: run.name, result, missing, seconds };
+      printProgress(`${run.name} ended: ${result.passed} passed, ${result.failed} failed`);
     }
   };
 

@@ -2,14 +2,14 @@
 export const isLong = Boolean(process.env['ZKW_LONG']);
 
 /**
- * Scales a randomized or exhaustive test: returns `quick` in `npm test` and `thorough` in `npm run
+ * Scales a randomized or exhaustive test: returns `quick` in everyday runs and `thorough` in `npm run
  * test:long`.
  */
 export function effort<T>(quick: T, thorough: T): T {
   return isLong ? thorough : quick;
 }
 
-/** Returns every `step`th case in `npm test`, from the first, and all in `npm run test:long`. */
+/** Returns every `step`th case in everyday runs, from the first, and all in `npm run test:long`. */
 export function sampleCases<T>(cases: readonly T[], step: number): readonly T[] {
   return isLong ? cases : cases.filter((_, at) => at % step === 0);
 }

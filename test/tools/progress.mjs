@@ -6,14 +6,19 @@ const INTERVAL_MS = 25_000;
 /** @type {Set<() => string>} */
 const activities = new Set();
 
-/** Prints the elapsed time and the current activities at intervals, until the process ends. */
+let start = Date.now();
+
+/** Prints the current activities at intervals, until the process ends. */
 export function startProgress() {
-  const start = Date.now();
-  setInterval(() => {
-    const seconds = Math.round((Date.now() - start) / 1000);
-    const time = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
-    console.log(`${time}  ${[...activities].map((describe) => describe()).join('; ')}`);
-  }, INTERVAL_MS).unref();
+  start = Date.now();
+  const print = () => printProgress([...activities].map((describe) => describe()).join('; '));
+  setInterval(print, INTERVAL_MS).unref();
+}
+
+/** Prints a line that begins with the elapsed time. @param {string} text */
+export function printProgress(text) {
+  const seconds = Math.round((Date.now() - start) / 1000);
+  console.log(`${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}  ${text}`);
 }
 
 /**

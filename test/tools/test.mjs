@@ -3,20 +3,17 @@
 // `npm test -- unit host` runs only those suites, `npm test -- unit path` only the matching test
 // files, and `npm test -- ui tree` only that feature. `check` and `tests` select groups of suites.
 // `npm run test:long` passes `--long`, and takes the names of parts instead.
-// `--rest` continues the last quick run with the other tests and the checks, and prints the total.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { mkdirSync, rmSync } from 'node:fs';
+import { relative } from 'node:path';
 import { ensureModules } from './ensureModules.mjs';
 import { runSuites } from './lanes.mjs';
 import { listRuns, LONG_PARTS } from './longParts.mjs';
 import { startProgress, trackProgress } from './progress.mjs';
-import { broken, PROJECT, QUICK, REPORTS, REST, SUITES, UI_FEATURES } from './suites.mjs';
+import { PROJECT, QUICK, REPORTS, SUITES, UI_FEATURES } from './suites.mjs';
 import { summarize } from './summary.mjs';
-
-const QUICK_OUTCOMES = join(REPORTS, 'quick.json');
 
 /** @param {string} message */
 function refuse(message) {
@@ -50,21 +47,14 @@ function selectParts(parts) {
   return (parts.length > 0 ? parts : LONG_PARTS).flatMap(listRuns);
 }
 
-/** @returns {import('./lanes.mjs').Outcome[]} */
-function readQuickOutcomes() {
-  if (existsSync(QUICK_OUTCOMES)) return JSON.parse(readFileSync(QUICK_OUTCOMES, 'utf8'));
-  return [{ name: 'quick', result: broken('npm test did not finish.'), missing: {}, seconds: 0 }];
-}
-
 function selectRuns() {
   if (isInParts) return selectParts(args.slice(1));
-  if (!isQuick && !isRest) return selectSuites(args);
-  return (isQuick ? QUICK : REST).map((suite) => ({ name: suite.name, suite, filters: [] }));
+  if (!isQuick) return selectSuites(args);
+  return QUICK.map((suite) => ({ name: suite.name, suite, filters: [] }));
 }
 
 const args = process.argv.slice(2);
 const isQuick = args.length === 0;
-const isRest = args[0] === '--rest';
 const isInParts = args[0] === '--long';
 if (isInParts) process.env['ZKW_LONG'] = '1';
 
@@ -73,7 +63,7 @@ const runs = selectRuns();
 const names = runs.map(({ name }) => name).join(', ');
 console.log(`Running ${names}. The output goes to ${relative(PROJECT, REPORTS)}.`);
 startProgress();
-if (!isRest) rmSync(REPORTS, { recursive: true, force: true });
+rmSync(REPORTS, { recursive: true, force: true });
 mkdirSync(REPORTS, { recursive: true });
 await trackProgress(ensureModules(), () => 'installing npm packages');
 if (runs.some(({ suite }) => suite.needsBuild)) {
@@ -87,8 +77,6 @@ if (runs.some(({ suite }) => suite.needsBuild)) {
 
 // Two suites can overlap their idle time. More, or two long ones, would make tests time out.
 const outcomes = await runSuites(runs, isInParts ? 1 : 2, REPORTS);
-if (isQuick) writeFileSync(QUICK_OUTCOMES, JSON.stringify(outcomes));
-if (isRest) outcomes.unshift(...readQuickOutcomes());
 
 const { text, failed } = summarize(outcomes, /^(true|1)$/i.test(process.env['CI'] ?? ''));
 if (isQuick) console.log('\nThese were the quick tests. For the full run: npm run test:full');

@@ -9,7 +9,7 @@ const ENTRIES = ['src/extension.ts', 'src/workbench.ts'];
 // The limit leaves room to grow, and catches a feature that is imported by accident.
 it(
   'runs at most 400 kB on activation and needs no external packages',
-  { tags: 'slow', timeout: 30_000 },
+  { timeout: 30_000 },
   async () => {
     const { metafile } = await build({
       entryPoints: ['src/extension.ts'],

@@ -126,7 +126,7 @@ describe('files from version 1.0', () => {
     expect(promised.filter((line) => !accepted.includes(line))).toEqual([]);
   });
 
-  it.each(filesOf('.zkplan.json'))('opens %s', { tags: 'slow' }, (name) => {
+  it.each(filesOf('.zkplan.json'))('opens %s', (name) => {
     const evaluated = evaluatePlanText(read(name));
     expect(isProblems(evaluated) ? evaluated : []).toEqual([]);
   });

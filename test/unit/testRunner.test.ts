@@ -10,7 +10,7 @@ import { onlyIf } from '../tools/onlyIf';
 import { listNeeds } from '../tools/programs/needs.mjs';
 import { PROGRAMS } from '../tools/programs/programs.mjs';
 import { startProgress, trackProgress } from '../tools/progress.mjs';
-import { CORE, QUICK, REST, SUITES, vitestResult } from '../tools/suites.mjs';
+import { QUICK, QUICK_PATHS, SUITES, vitestResult } from '../tools/suites.mjs';
 import { summarize } from '../tools/summary.mjs';
 
 const FILES = readdirSync('test', { recursive: true, encoding: 'utf8' })
@@ -71,7 +71,7 @@ describe('the summary', () => {
       skippedTest('reads a pipe', onlyIf(false, 'needs a POSIX system')),
     ];
     const file = { name: 'a.test.ts', status: 'passed', message: '', assertionResults };
-    const result = vitestResult({ testResults: [file] }, {});
+    const result = vitestResult({ testResults: [file] }, []);
 
     const { text } = summarize([{ name: 'unit', result, missing: {}, seconds: 1 }], true);
     expect(text.split('\n\n').slice(1)).toEqual([
@@ -102,7 +102,7 @@ describe('the parts of the long run', () => {
     ['Docker', 'setup-micromamba'],
     ['micromamba', 'setup-micromamba'],
     ['Electron', 'setup-micromamba'],
-  ] as const)('get %s at night if they need it', { tags: 'slow' }, (program, source) => {
+  ] as const)('get %s at night if they need it', (program, source) => {
     vi.stubEnv('ZKW_LONG', '1');
     onTestFinished(() => void vi.unstubAllEnvs());
     const { jobs } = parse(readFileSync('.github/workflows/nightly.yml', 'utf8')) as {
@@ -130,38 +130,24 @@ it.each([
   const test = { fullName: 'a', tags: [], failureMessages: [], meta: {} };
   const assertionResults = [first, 'skipped'].map((status) => ({ ...test, status }));
   const file = { name: 'a.test.ts', status: 'failed', message: '', assertionResults };
-  expect(vitestResult({ testResults: [file] }, {})).toMatchObject(counts);
+  expect(vitestResult({ testResults: [file] }, [])).toMatchObject(counts);
 });
 
-describe('the quick run and the rest', () => {
-  const filesOf = (name: string) =>
-    [...SUITES, ...QUICK, ...REST].find((suite) => suite.name === name)?.files([]) ?? [];
-
-  it('hold every integration file once', () => {
-    expect(filesOf('integration-quick').sort()).toEqual([...CORE].sort());
-    expect([...CORE, ...filesOf('integration-rest')].sort()).toEqual(filesOf('integration').sort());
+describe('the quick run', () => {
+  it.each(Object.entries(QUICK_PATHS))('lists only %s tests that exist', (project, paths) => {
+    const files = QUICK.find(({ name }) => name === project)?.files([]) ?? [];
+    const exists = (path: string) => files.some((file) => file.includes(`/${project}/${path}`));
+    expect(paths.filter((path) => !exists(path))).toEqual([]);
   });
 
-  it('leave out no suite, and no slow test that a helper declares', () => {
-    expect(REST.map(({ name }) => name.replace('-rest', '')).sort()).toEqual(
-      SUITES.filter(({ group }) => group !== 'long')
-        .map(({ name }) => name)
-        .sort(),
-    );
-    const tagged = FILES.filter(
-      (path) => path.endsWith('.ts') && /tags: .*'slow'/.test(readFileSync(path, 'utf8')),
-    );
-    expect(filesOf('unit-rest')).toEqual(expect.arrayContaining(tagged));
-  });
-
-  it('do not count each other’s tests as skipped', () => {
+  it('does not count the other journeys as skipped', () => {
     const test = { fullName: 'a', status: 'skipped', failureMessages: [], meta: {} };
-    const assertionResults = [['slow'], [], []].map((tags) => ({ ...test, tags }));
+    const assertionResults = [['quick'], [], []].map((tags) => ({ ...test, tags }));
     const report = {
       testResults: [{ name: 'a', status: 'passed', message: '', assertionResults }],
     };
-    expect(vitestResult(report, { only: ['slow'] }).skipped).toHaveLength(1);
-    expect(vitestResult(report, { except: ['slow'] }).skipped).toHaveLength(2);
+    expect(vitestResult(report, ['quick']).skipped).toHaveLength(1);
+    expect(vitestResult(report, []).skipped).toHaveLength(3);
   });
 });
 
@@ -192,6 +178,7 @@ describe('the output', () => {
     expect(readFileSync(join(folder, 'part-lint.log'), 'utf8')).toBe('the cause\n');
     expect(lines.join().includes('the cause')).toBe(code === 1);
     expect(text.includes('the cause')).toBe(code === 1);
+    expect(lines.at(-1)).toContain(`part: lint ended: ${1 - code} passed, ${code} failed`);
   });
 
   it('names the unfinished work within 30 seconds', async () => {
@@ -206,7 +193,7 @@ describe('the output', () => {
     expect(lines).toEqual(['0:25  unit']);
   });
 
-  it('names a timeout, and the cause of an error', { tags: 'slow' }, () => {
+  it('names a timeout, and the cause of an error', () => {
     const cwd = makeFolder();
     const tests = `it('a', () => new Promise(() => {}), 1);
       it('b', () => { throw new Error('outer', { cause: new Error('inner') }); });`;

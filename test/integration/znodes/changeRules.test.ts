@@ -1,5 +1,5 @@
 /**
- * Tests the bulk writers against the safety rules, on a real server. `npm test` runs each rule once
+ * Tests the bulk writers against the safety rules, on a real server. An everyday run has each rule once
  * per front end, and `npm run test:long` with every writer that it applies to. Both test every source
  * of a value against the mistakes that its input can have.
  */

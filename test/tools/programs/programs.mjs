@@ -21,14 +21,16 @@ import { findJava, findPython, hasHeader, inShell, onPath } from './find.mjs';
  *   stands for the tests of one file that have these words in their full title.
  */
 
+/** macOS has a `java` command even without Java. */
+const findAnyJava = inShell('java -version');
+
 const SERVERS = 'zookeeper/install';
 const HOST_TESTS = 'host/support/tools';
 
 /** @satisfies {Record<string, Program>} */
 export const PROGRAMS = {
   Java: {
-    // macOS has a `java` command even without Java.
-    find: inShell('java -version'),
+    find: findAnyJava,
     debian: 'default-jre-headless',
     hint: 'set JAVA_HOME',
     usedBy: [SERVERS, HOST_TESTS, 'tlsFiles', 'javaEnv.test'],
@@ -57,7 +59,8 @@ export const PROGRAMS = {
     ],
   },
   ZooKeeper: {
-    find: () => findZooKeeper(),
+    // Without Java, Maven's own failure would hide the advice.
+    find: () => findAnyJava().then(() => findZooKeeper()),
     // The `zookeeper` package would add a user, shell scripts and a full desktop JRE.
     debian: 'libzookeeper-java libservlet-api-java libnetty-java libslf4j-java liblog4j1.2-java',
     hint: 'put mvn on PATH, or set ZOOKEEPER_HOME to an Apache release',
@@ -65,7 +68,10 @@ export const PROGRAMS = {
   },
   Maven: {
     // The first download shows that Maven reaches a repository.
-    find: () => onPath('mvn')().then(() => findZooKeeper(NEWEST_RELEASE)),
+    find: () =>
+      findAnyJava()
+        .then(onPath('mvn'))
+        .then(() => findZooKeeper(NEWEST_RELEASE)),
     debian: 'maven',
     hint: 'put mvn on PATH',
     usedBy: [

@@ -82,17 +82,13 @@ describe('live charts', () => {
     expect(listRuns(rows, 'znodes', 0)).toEqual([[0, 1]]);
   });
 
-  test(
-    'cover the selected span or the available data, and at least two minutes',
-    { tags: 'slow' },
-    () => {
-      const { all, last } = simulate(600).rows;
-      const end = last?.at ?? 0;
-      expect(getTimeRange(all, 5)).toEqual([end - 300_000, end]);
-      expect(getTimeRange(all, 60)).toEqual([all[0]?.at, end]);
-      expect(getTimeRange(all.slice(-2), 15)).toEqual([end - 120_000, end]);
-    },
-  );
+  test('cover the selected span or the available data, and at least two minutes', () => {
+    const { all, last } = simulate(600).rows;
+    const end = last?.at ?? 0;
+    expect(getTimeRange(all, 5)).toEqual([end - 300_000, end]);
+    expect(getTimeRange(all, 60)).toEqual([all[0]?.at, end]);
+    expect(getTimeRange(all.slice(-2), 15)).toEqual([end - 120_000, end]);
+  });
 
   test('fit all values, and the planned band if it is close to them', () => {
     const { rows } = simulate(50);

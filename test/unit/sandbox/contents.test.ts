@@ -78,7 +78,7 @@ describe('sandbox contents', () => {
     expect(await owners(LOCK)).toHaveLength(4);
   });
 
-  it('replaces inventory instances without changing their number', { tags: 'slow' }, async () => {
+  it('replaces inventory instances without changing their number', async () => {
     await contents.fill('churn');
     const before = await owners(INVENTORY);
     await expect.poll(() => owners(INVENTORY)).not.toEqual(before);

@@ -30,7 +30,7 @@ describe.each(DATA_FOLDERS)('data folder %s', (name) => {
     expect(warnings.length > 0).toBe(isTorn);
   });
 
-  it('seeks forward and backward between points in time', { tags: 'slow' }, async () => {
+  it('seeks forward and backward between points in time', async () => {
     const player = await (await open()).at(pointsInTime[0]?.zxid);
     for (const { zxid, nodes } of [...pointsInTime, ...pointsInTime.toReversed()]) {
       player.goTo(zxid);

@@ -60,7 +60,7 @@ describe.each(['3.5', '3.9'])('servers on %s that rejoined by snapshot', (releas
     expect(await judgeHistory(ledger, [servers[0]])).toHaveLength(gaps.length);
   });
 
-  it('can keep their logs in separate folders', { tags: 'slow' }, async () => {
+  it('can keep their logs in separate folders', async () => {
     const folders = [...servers, ...servers.map(moveLogs)];
     expect(await refusalsOf(folders)).toEqual([]);
     await judgeHistory(ledger, [servers[1], folders[4] ?? '']);

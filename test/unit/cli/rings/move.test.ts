@@ -75,16 +75,12 @@ describe('a change in what is hashed', () => {
     expect(describeMove(ring(from), ring(to))).toContain('unknown');
   });
 
-  it.each(OTHER_PART)(
-    'is measured with keys: %s %s %j to %j',
-    { tags: 'slow' },
-    async (...change) => {
-      const { code, text } = await move(change, { keys, limit: 1 });
-      expect(code).toBe(0);
-      expect(text).toMatch(/\n\nmoved keys\t[1-9]\d*\tof 300\n$/);
-      expect((await move(change, { keys, limit: 0 })).code).toBe(1);
-    },
-  );
+  it.each(OTHER_PART)('is measured with keys: %s %s %j to %j', async (...change) => {
+    const { code, text } = await move(change, { keys, limit: 1 });
+    expect(code).toBe(0);
+    expect(text).toMatch(/\n\nmoved keys\t[1-9]\d*\tof 300\n$/);
+    expect((await move(change, { keys, limit: 0 })).code).toBe(1);
+  });
 
   it.each(OTHER_INPUT)('stays unknown with keys: %s %s %j to %j', async (...change) => {
     expect((await move(change, { keys, limit: 1 })).code).toBe(1);
@@ -94,7 +90,7 @@ describe('a change in what is hashed', () => {
     ['nginx-consistent', 'key', '$uri', '${document_uri}'],
     ['haproxy-consistent', 'balance', 'hdr(Host)', 'hdr(host)'],
     ['haproxy-consistent', 'balance', 'uri whole len 9', 'uri len 9 whole'],
-  ])('is not a new spelling: %s %s %j to %j', { tags: 'slow' }, async (...change) => {
+  ])('is not a new spelling: %s %s %j to %j', async (...change) => {
     expect((await move(change)).code).toBe(0);
   });
 });

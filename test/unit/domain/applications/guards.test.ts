@@ -66,7 +66,6 @@ describe.each(APPLICATIONS)('%s', (application, build, subpath, effect) => {
 
   it.each(['', 'null', '[]', '{"a":{"shards":{"s":null}},"partitions":{"0":[{}]},"config":7}'])(
     'survives when every value is %j',
-    { tags: 'slow' },
     async (junk) => {
       const tree = new Map([...build('/x').keys()].map((path) => [path, junk]));
       for (const path of tree.keys()) {

@@ -103,44 +103,40 @@ describe.each(TREES)('%s', (name, load) => {
     }
   });
 
-  it(
-    'survives values of the wrong shape and missing znodes, and escapes what it shows',
-    { tags: 'slow' },
-    async () => {
-      const tree = await load();
-      const check = async (changed: MemoryTree, path: string): Promise<void> => {
-        const { findings, notChecked } = await changed.diagnose();
-        const texts = [...findings, ...notChecked].map((item) => ({ ...item, paths: [] }));
-        expect(JSON.stringify([texts, await changed.describe(path)]), path).not.toMatch(
-          /\u202e|undefined|NaN/,
-        );
-        changed.reads.length = 0;
-      };
+  it('survives values of the wrong shape and missing znodes, and escapes what it shows', async () => {
+    const tree = await load();
+    const check = async (changed: MemoryTree, path: string): Promise<void> => {
+      const { findings, notChecked } = await changed.diagnose();
+      const texts = [...findings, ...notChecked].map((item) => ({ ...item, paths: [] }));
+      expect(JSON.stringify([texts, await changed.describe(path)]), path).not.toMatch(
+        /\u202e|undefined|NaN/,
+      );
+      changed.reads.length = 0;
+    };
 
-      for (const path of await listReads(tree)) {
-        const node = tree.nodes.get(path);
-        if (!node || path === '/') continue;
+    for (const path of await listReads(tree)) {
+      const node = tree.nodes.get(path);
+      if (!node || path === '/') continue;
 
-        const text = Buffer.from(node.data).toString();
-        // A field has five mutations, so every sixth one rotates through the kinds.
-        const mutations = text.startsWith('{')
-          ? sampleCases([...mutate(JSON.parse(text))], 6).map((value) => JSON.stringify(value))
-          : [];
-        for (const value of text === ''
-          ? []
-          : [...AWKWARD, text.slice(0, text.length >> 1), ...mutations]) {
-          await check(tree.set(path, Buffer.from(value), node.stat), path);
-        }
-
-        tree.set(path, node.data, node.stat);
-        await check(
-          copyTree(tree).remove(path).put(`${path}/%zz\u202e`, GARBAGE),
-          `${path}/%zz\u202e`,
-        );
-        await check(copyTree(tree).remove(path), path);
+      const text = Buffer.from(node.data).toString();
+      // A field has five mutations, so every sixth one rotates through the kinds.
+      const mutations = text.startsWith('{')
+        ? sampleCases([...mutate(JSON.parse(text))], 6).map((value) => JSON.stringify(value))
+        : [];
+      for (const value of text === ''
+        ? []
+        : [...AWKWARD, text.slice(0, text.length >> 1), ...mutations]) {
+        await check(tree.set(path, Buffer.from(value), node.stat), path);
       }
-    },
-  );
+
+      tree.set(path, node.data, node.stat);
+      await check(
+        copyTree(tree).remove(path).put(`${path}/%zz\u202e`, GARBAGE),
+        `${path}/%zz\u202e`,
+      );
+      await check(copyTree(tree).remove(path), path);
+    }
+  });
 });
 
 describe('quoting', () => {

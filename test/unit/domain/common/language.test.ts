@@ -55,25 +55,20 @@ describe.each(['bundle.l10n.json', 'bundle.l10n.zh-cn.json'])('a UI language fro
     copy = { ...module.exports, ...(await module.exports.load()) };
   });
 
-  it.each(SAMPLES)(
-    'translates the %s plan’s explanations but not its generated files',
-    { tags: 'slow' },
-    (name) => {
-      const { input } = sample(name);
-      const localized = copy.evaluatePlanInput(input);
-      expect(
-        'plan' in localized &&
-          localized.plan.results.filter(({ because }) => !because.includes('⟦')),
-      ).toEqual([]);
-      const evaluated = copy.inEnglish(() => copy.evaluatePlanInput(input));
-      if (!('plan' in evaluated)) throw new Error('no plan');
-      expect(evaluated.plan).toEqual(evaluateSample(name).plan);
-      const written = copy.configFiles(evaluated, { ...OPTIONS, existing: new Map() });
-      expect('files' in written && written.files).toEqual(
-        generateFiles(evaluateSample(name), OPTIONS),
-      );
-    },
-  );
+  it.each(SAMPLES)('translates the %s plan’s explanations but not its generated files', (name) => {
+    const { input } = sample(name);
+    const localized = copy.evaluatePlanInput(input);
+    expect(
+      'plan' in localized && localized.plan.results.filter(({ because }) => !because.includes('⟦')),
+    ).toEqual([]);
+    const evaluated = copy.inEnglish(() => copy.evaluatePlanInput(input));
+    if (!('plan' in evaluated)) throw new Error('no plan');
+    expect(evaluated.plan).toEqual(evaluateSample(name).plan);
+    const written = copy.configFiles(evaluated, { ...OPTIONS, existing: new Map() });
+    expect('files' in written && written.files).toEqual(
+      generateFiles(evaluateSample(name), OPTIONS),
+    );
+  });
 });
 
 it('gives each label in PLAN.md a Chinese text that leads back to it', () => {

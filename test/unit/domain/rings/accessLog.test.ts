@@ -44,14 +44,10 @@ it.each(['$proxy_protocol_addr', '$host$request_uri'])('refuses a log for %s', (
   expect(() => read(query, common('GET / HTTP/1.1'))).toThrow(`hashes ${key}.`);
 });
 
-it.each(['a', ' [', '1:', '"GET ', '"A'])(
-  'gets through a megabyte of %j',
-  { tags: 'slow' },
-  (text) => {
-    const junk = text.repeat(2 ** 20 / text.length);
-    expect(() => read({ field: 'uri' }, `${junk} [`, `${TCP} ${junk}`)).toThrow('has no URI');
-  },
-);
+it.each(['a', ' [', '1:', '"GET ', '"A'])('gets through a megabyte of %j', (text) => {
+  const junk = text.repeat(2 ** 20 / text.length);
+  expect(() => read({ field: 'uri' }, `${junk} [`, `${TCP} ${junk}`)).toThrow('has no URI');
+});
 
 it('names a hash tag as one hot key', () => {
   const ring = place('twemproxy-ketama', servers(2), { hash_tag: '{}' });

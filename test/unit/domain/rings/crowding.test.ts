@@ -154,7 +154,7 @@ function generateKeys(random: Random) {
 
 it(
   `leaves no server over capacity after a "Yes" without keys (ZKW_SEED=${SEED})`,
-  { tags: 'slow', timeout: effort(300_000, 3_600_000) },
+  { timeout: effort(300_000, 3_600_000) },
   () => {
     const random = new Random(SEED);
     const others = usablePresets.flatMap((it) =>

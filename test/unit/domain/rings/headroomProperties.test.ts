@@ -177,7 +177,7 @@ function followAdvice(preset: string, random: Random) {
 
 it(
   `recommends enough servers under other names, and rarely far too many (ZKW_SEED=${SEED})`,
-  { tags: 'slow', timeout: effort(60_000, 1_200_000) },
+  { timeout: effort(60_000, 1_200_000) },
   () => {
     const random = new Random(SEED);
     const pools = Array.from({ length: effort(6, 100) }, () => COMMON_PRESETS).flat();

@@ -138,7 +138,6 @@ function explore(list: List, leader: number, replaced: number, method: RolloutGo
 describe.each(['restarts', 'reconfig'] as const)('by %s, the rollout planner', (method) => {
   it.each(['vvv', 'vvvo', ...effort([], ['vvvv', 'vvvvv'])])(
     'safely replaces any server of %s, with any leader and failure',
-    { tags: 'slow' },
     (list) => {
       const members = toMembership(list);
       for (const leader of members.filter(({ isVoter }) => isVoter)) {

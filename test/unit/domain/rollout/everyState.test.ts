@@ -250,7 +250,7 @@ const LONG_CHANGES: [List, List][] = [
 ];
 
 describe('with every leader, interruption, failure and reversal, the rollout planner', () => {
-  it.each(RESTARTS)('safely restarts any servers of %s', { tags: 'slow' }, (list) => {
+  it.each(RESTARTS)('safely restarts any servers of %s', (list) => {
     const all = idsOf(list);
     const subsets = all.reduce<number[][]>(
       (sets, id) => sets.flatMap((set) => [set, [...set, id]]),
@@ -291,7 +291,7 @@ describe('with every leader, interruption, failure and reversal, the rollout pla
     it.each([...CHANGES, ...(isLong ? LONG_CHANGES : [])])(
       'safely changes %s to %s',
       // The largest changes have over a million states.
-      { tags: 'slow', timeout: isLong ? 1_200_000 : 180_000 },
+      { timeout: isLong ? 1_200_000 : 180_000 },
       (from, to) => {
         const runs = [[], ...(from.length < 5 ? [idsOf(from)] : [])].flatMap((stale) =>
           runsOf(from, to, method, stale),

@@ -315,7 +315,7 @@ it.each(sampleCases(PICTURED, 4))(
 );
 
 describe.each(PICTURED)('the picture of $id', (preset) => {
-  it('equals the table with 1 and 3 servers', { tags: 'slow' }, () => {
+  it('equals the table with 1 and 3 servers', () => {
     checkPicture(preset, 1, 'none', '192.0.2.7');
     checkPicture(preset, 3, 'down', '192.0.2.7');
     checkPicture(preset, 3, 'left', '192.0.2.7');

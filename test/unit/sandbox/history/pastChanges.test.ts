@@ -20,7 +20,7 @@ describe.each(DATA_FOLDERS)('past changes in %s', (name) => {
     HistoryReplayer.open({ folders: [folder] }, () => {});
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  it("lists a znode's changes, each with its previous value", { tags: 'slow' }, async () => {
+  it("lists a znode's changes, each with its previous value", async () => {
     const past = await open();
     for (const [path, events] of Object.entries(history)) {
       const { all } = await past.changes({ top: path as ZPath });

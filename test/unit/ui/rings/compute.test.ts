@@ -281,7 +281,7 @@ describe('key trace', () => {
       expect(members.map((_, i) => exampleOf(ring, i)?.owner)).toEqual([...members.keys()]);
     });
 
-    it('finds an example that moves, even if a hot key stays', { tags: 'slow' }, () => {
+    it('finds an example that moves, even if a hot key stays', () => {
       const hot = exampleOf(ring, 49)?.key;
       for (const [i, { address }] of members.slice(0, 3).entries()) {
         const result = ringOf({ ...NOTHING, drained: [address] }, preset, members);

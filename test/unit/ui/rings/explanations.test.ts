@@ -168,118 +168,109 @@ function expectLegible({ marks }: Neighborhood): void {
 }
 
 describe.each(HASHING)('$id', (preset) => {
-  it(
-    'ends the arrow at the owner that zkw ring place prints, as its rule says',
-    { tags: 'slow' },
-    async () => {
-      const check = async (servers: Server[], whatIf: WhatIf, first: number): Promise<void> => {
-        const ring = ringOf(preset, servers, whatIf);
-        const { before, after = before } = ring;
-        const keys = Array.from({ length: effort(10, 25) }, (_, i) =>
-          sampleKey(before.keyKind, first + i),
-        );
-        // On many rings, these hash exactly to a point.
-        if (before.keyKind === 'text') keys.push(...servers.map(({ address }) => `${address}-0`));
-
-        const owners = await zkwPlace(before, keys);
-        const laterOwners = await zkwPlace(after, keys);
-        const addressAt = (mark: StripMark | undefined) =>
-          ring.servers[mark?.server ?? -1]?.address;
-        keys.forEach((typed, i) => {
-          const strip = computeKeyTrace(1, { typed }, ring).typed?.neighborhood;
-          if (!strip) throw new Error(`${typed} has no neighborhood`);
-
-          const [owner, previous] = [strip.owner, strip.previousOwner].map(
-            (at) => strip.marks[at ?? -1],
-          );
-          expect(addressAt(owner)).toBe(laterOwners[i]);
-          expect(addressAt(previous)).toBe(owners[i] === laterOwners[i] ? undefined : owners[i]);
-          expectLegible(strip);
-
-          const hash = BigInt(`0x${after.explain(Buffer.from(typed)).hashHex}`);
-          const live = strip.marks.filter(({ change }) => change !== 'removed');
-          // A ring of few points shows some of them on both sides.
-          expect(readLabels(strip, live, hash)?.label).toBe(owner?.label);
-          if (!/rehashes|round robin/.test(strip.rule)) {
-            expect(readPositions(strip, live)).toBe(owner);
-          }
-
-          if (previous && strip.kind !== 'slots') {
-            const old = strip.marks.filter(({ change }) => change !== 'added');
-            expect(readLabels(strip, old, hash)?.label).toBe(previous.label);
-            expect(readPositions(strip, old)).toBe(previous);
-          }
-        });
-      };
-
-      await fc.assert(
-        fc.asyncProperty(scenarios, fc.nat(1e6), async ({ servers, whatIf }, first) => {
-          await check(servers, EMPTY_WHAT_IF, first);
-          await check(servers, whatIf, first);
-        }),
-        RUNS,
+  it('ends the arrow at the owner that zkw ring place prints, as its rule says', async () => {
+    const check = async (servers: Server[], whatIf: WhatIf, first: number): Promise<void> => {
+      const ring = ringOf(preset, servers, whatIf);
+      const { before, after = before } = ring;
+      const keys = Array.from({ length: effort(10, 25) }, (_, i) =>
+        sampleKey(before.keyKind, first + i),
       );
-    },
-  );
+      // On many rings, these hash exactly to a point.
+      if (before.keyKind === 'text') keys.push(...servers.map(({ address }) => `${address}-0`));
+
+      const owners = await zkwPlace(before, keys);
+      const laterOwners = await zkwPlace(after, keys);
+      const addressAt = (mark: StripMark | undefined) => ring.servers[mark?.server ?? -1]?.address;
+      keys.forEach((typed, i) => {
+        const strip = computeKeyTrace(1, { typed }, ring).typed?.neighborhood;
+        if (!strip) throw new Error(`${typed} has no neighborhood`);
+
+        const [owner, previous] = [strip.owner, strip.previousOwner].map(
+          (at) => strip.marks[at ?? -1],
+        );
+        expect(addressAt(owner)).toBe(laterOwners[i]);
+        expect(addressAt(previous)).toBe(owners[i] === laterOwners[i] ? undefined : owners[i]);
+        expectLegible(strip);
+
+        const hash = BigInt(`0x${after.explain(Buffer.from(typed)).hashHex}`);
+        const live = strip.marks.filter(({ change }) => change !== 'removed');
+        // A ring of few points shows some of them on both sides.
+        expect(readLabels(strip, live, hash)?.label).toBe(owner?.label);
+        if (!/rehashes|round robin/.test(strip.rule)) {
+          expect(readPositions(strip, live)).toBe(owner);
+        }
+
+        if (previous && strip.kind !== 'slots') {
+          const old = strip.marks.filter(({ change }) => change !== 'added');
+          expect(readLabels(strip, old, hash)?.label).toBe(previous.label);
+          expect(readPositions(strip, old)).toBe(previous);
+        }
+      });
+    };
+
+    await fc.assert(
+      fc.asyncProperty(scenarios, fc.nat(1e6), async ({ servers, whatIf }, first) => {
+        await check(servers, EMPTY_WHAT_IF, first);
+        await check(servers, whatIf, first);
+      }),
+      RUNS,
+    );
+  });
 });
 
 describe.each(HASHING.filter(({ assignment }) => !assignment))('a what-if in $id', (preset) => {
-  it(
-    'has causes that add up to its total, and that match the fate of sample keys',
-    { tags: 'slow' },
-    () => {
-      const check = ({ servers, whatIf }: { servers: Server[]; whatIf: WhatIf }): void => {
-        const { before, after, afterView } = ringOf(preset, servers, whatIf);
-        fc.pre(after !== undefined && afterView !== undefined);
-        const { causes, moved } = afterView;
-        expect(sumOf(causes, (cause) => cause.moved)).toBeCloseTo(moved, 7);
+  it('has causes that add up to its total, and that match the fate of sample keys', () => {
+    const check = ({ servers, whatIf }: { servers: Server[]; whatIf: WhatIf }): void => {
+      const { before, after, afterView } = ringOf(preset, servers, whatIf);
+      fc.pre(after !== undefined && afterView !== undefined);
+      const { causes, moved } = afterView;
+      expect(sumOf(causes, (cause) => cause.moved)).toBeCloseTo(moved, 7);
 
-        const weightIn = ({ servers: list }: Placement, server: Server | undefined): number => {
-          const found = list.find(({ address }) => address === server?.address);
-          return !found || found.down ? 0 : preset.weighted ? (found.weight ?? 1) : 1;
-        };
-
-        const growth = (server: Server | undefined) =>
-          weightIn(after, server) / weightIn(before, server);
-        // nginx's retries depend on a key's length, so an estimate holds only for keys like its own.
-        const keys =
-          afterView.error > 0
-            ? RANDOM_KEYS.map((_, i) => Buffer.from(sampleKey(before.keyKind, 33 * i)))
-            : preset.id === 'textbook-modulo'
-              ? NUMBERS
-              : RANDOM_KEYS;
-        const seen = { removed: 0, added: 0, reweighted: 0, others: 0 };
-        for (const key of keys) {
-          const [from, to] = [before, after].map((ring) => ring.servers[ring.ownerOf(key)]);
-          if (from?.address === to?.address) continue;
-          if (growth(from) === 0) seen.removed++;
-          else if (growth(to) === Infinity) seen.added++;
-          else seen[growth(to) > growth(from) ? 'reweighted' : 'others']++;
-        }
-
-        for (const [kind, count] of Object.entries(seen)) {
-          const claimed = causes.find((cause) => cause.kind === kind)?.moved ?? 0;
-          // Five standard deviations of the sample, plus a little for figures that are estimates.
-          const tolerance = 5 * Math.sqrt((claimed * Math.abs(1 - claimed)) / keys.length) + 0.003;
-          expect(Math.abs(claimed - count / keys.length), kind).toBeLessThan(tolerance);
-        }
+      const weightIn = ({ servers: list }: Placement, server: Server | undefined): number => {
+        const found = list.find(({ address }) => address === server?.address);
+        return !found || found.down ? 0 : preset.weighted ? (found.weight ?? 1) : 1;
       };
 
-      const servers = [1, 1, 2, 2].map((weight, i) => ({ address: addressOf(10 + i), weight }));
-      const whatIf = {
-        removed: [],
-        drained: [addressOf(13)],
-        added: [201, 202, 203].map(addressOf),
-        weights: { [addressOf(10)]: 9 },
-      };
-      fc.assert(fc.property(scenarios, check), {
-        ...RUNS,
-        examples: [[{ servers, whatIf }]],
-        numRuns: effort(2, 60),
-        endOnFailure: true,
-      });
-    },
-  );
+      const growth = (server: Server | undefined) =>
+        weightIn(after, server) / weightIn(before, server);
+      // nginx's retries depend on a key's length, so an estimate holds only for keys like its own.
+      const keys =
+        afterView.error > 0
+          ? RANDOM_KEYS.map((_, i) => Buffer.from(sampleKey(before.keyKind, 33 * i)))
+          : preset.id === 'textbook-modulo'
+            ? NUMBERS
+            : RANDOM_KEYS;
+      const seen = { removed: 0, added: 0, reweighted: 0, others: 0 };
+      for (const key of keys) {
+        const [from, to] = [before, after].map((ring) => ring.servers[ring.ownerOf(key)]);
+        if (from?.address === to?.address) continue;
+        if (growth(from) === 0) seen.removed++;
+        else if (growth(to) === Infinity) seen.added++;
+        else seen[growth(to) > growth(from) ? 'reweighted' : 'others']++;
+      }
+
+      for (const [kind, count] of Object.entries(seen)) {
+        const claimed = causes.find((cause) => cause.kind === kind)?.moved ?? 0;
+        // Five standard deviations of the sample, plus a little for figures that are estimates.
+        const tolerance = 5 * Math.sqrt((claimed * Math.abs(1 - claimed)) / keys.length) + 0.003;
+        expect(Math.abs(claimed - count / keys.length), kind).toBeLessThan(tolerance);
+      }
+    };
+
+    const servers = [1, 1, 2, 2].map((weight, i) => ({ address: addressOf(10 + i), weight }));
+    const whatIf = {
+      removed: [],
+      drained: [addressOf(13)],
+      added: [201, 202, 203].map(addressOf),
+      weights: { [addressOf(10)]: 9 },
+    };
+    fc.assert(fc.property(scenarios, check), {
+      ...RUNS,
+      examples: [[{ servers, whatIf }]],
+      numRuns: effort(2, 60),
+      endOnFailure: true,
+    });
+  });
 });
 
 describe('the words for a what-if', () => {
@@ -321,7 +312,7 @@ describe('the words for a what-if', () => {
     }
   });
 
-  it('add to the table only what moves between the other servers', { tags: 'slow' }, () => {
+  it('add to the table only what moves between the other servers', () => {
     expect(describeSideEffect(removeFirst('nginx-hash'))).toMatch(
       /^Of the hash space, this moves \d+% between the others, because modulo [^%]+$/,
     );
@@ -331,24 +322,20 @@ describe('the words for a what-if', () => {
     );
   });
 
-  it(
-    'call nothing avoidable if only the keys of a drained or returning server move',
-    { tags: 'slow' },
-    () => {
-      const servers = [1, 9, 3, 4].map((n) => ({ address: `127.0.0.1:2740${n}` }));
-      const all = place('nginx-ip-hash', servers);
-      for (const drained of effort(servers.slice(0, 1), servers)) {
-        const rest = place(
-          'nginx-ip-hash',
-          servers.map((one) => ({ ...one, down: one === drained })),
-        );
-        expect(explainMovement(all, rest).needless).toBeUndefined();
-        expect(explainMovement(rest, all).needless).toBeUndefined();
-      }
+  it('call nothing avoidable if only the keys of a drained or returning server move', () => {
+    const servers = [1, 9, 3, 4].map((n) => ({ address: `127.0.0.1:2740${n}` }));
+    const all = place('nginx-ip-hash', servers);
+    for (const drained of effort(servers.slice(0, 1), servers)) {
+      const rest = place(
+        'nginx-ip-hash',
+        servers.map((one) => ({ ...one, down: one === drained })),
+      );
+      expect(explainMovement(all, rest).needless).toBeUndefined();
+      expect(explainMovement(rest, all).needless).toBeUndefined();
+    }
 
-      expect(removeFirst('nginx-ip-hash').needless).toBeDefined();
-    },
-  );
+    expect(removeFirst('nginx-ip-hash').needless).toBeDefined();
+  });
 
   it('name only the removed server if nothing else moves, and compare that with modulo', () => {
     const movement = removeFirst('nginx-consistent');
@@ -386,7 +373,7 @@ describe('a neighborhood', () => {
     expect(trace('nginx-ip-hash', 'a')).not.toHaveProperty('neighborhood');
   });
 
-  it('sets the previous owner aside if the what-if changes the hash', { tags: 'slow' }, () => {
+  it('sets the previous owner aside if the what-if changes the hash', () => {
     const whatIf = { ...EMPTY_WHAT_IF, preset: 'haproxy-consistent' };
     const traces = ['a', 'b', 'c', 'd', 'e', 'f'].map((key) =>
       trace('twemproxy-ketama', key, whatIf),

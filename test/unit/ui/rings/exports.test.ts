@@ -78,7 +78,6 @@ describe('what-if movement', () => {
 
   it.each(Object.entries(CHANGES))(
     'matches zkw ring move when the what-if %s',
-    { tags: 'slow' },
     async (_, whatIf) => {
       const preset = 'twemproxy-ketama';
       const before = placementOf(preset);

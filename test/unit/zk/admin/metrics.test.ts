@@ -197,7 +197,7 @@ describe('malicious input', () => {
     ['a line of brackets', '[0]('.repeat(MANY / 4)],
     ['fields without end', ` /a[0](${'a=1,'.repeat(MANY / 4)})`],
     ['a number without end', `Zookeeper version: ${'1'.repeat(MANY)}\nZxid: 0x${'f'.repeat(MANY)}`],
-  ])('is parsed in linear time: %s', { tags: 'slow' }, (_, text) => {
+  ])('is parsed in linear time: %s', (_, text) => {
     for (const read of [parseSrvr, parseMntr, parseProperties]) read(text);
     parseCons(text, 's1');
   });

@@ -21,7 +21,7 @@ const ensembles = record({
   maxBufferBytes: constantFrom(1_048_575, 4_194_304),
 });
 
-it('generates valid files for any plan, and a second run changes nothing', { tags: 'slow' }, () => {
+it('generates valid files for any plan, and a second run changes nothing', () => {
   assert(
     property(
       constantFrom(...SAMPLES),

@@ -31,7 +31,7 @@ describe('very large config files', () => {
     ['servers', numbered('server.', '=h:1:2')],
     ['addresses of one server', `server.1=${filled('a:1:2|')}`],
     ['blanks before a role', `server.1=a:1:2:${filled(' ')}x`],
-  ])('lints a file with %s within the time limit', { tags: 'slow' }, (_, text) => {
+  ])('lints a file with %s within the time limit', (_, text) => {
     expect(cpuMs(() => lintZooCfg(text, false))).toBeLessThan(MAX_MS);
   });
 

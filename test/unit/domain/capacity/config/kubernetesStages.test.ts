@@ -91,30 +91,26 @@ describe('the stages of kubernetes.yml', () => {
       [3, 0],
       ['1:123 2:123 3:123 101:123101', '1:123 2:123 3:123'],
     ],
-  ])(
-    'go from %j to %j voters and observers, then stay unchanged',
-    { tags: 'slow' },
-    async (from, to, stages) => {
-      let { text } = await write(undefined, from);
-      for (const stage of stages) {
-        const next = await write(text, to);
-        text = next.text;
-        const isLast = stage === stages.at(-1);
-        if (isPosix) expect(startPods(text)).toBe(stage);
-        expect(next.notes).toEqual([
-          expect.stringContaining(`kubernetes.yml is ${isLast ? 'the last' : 'one'} stage`),
-        ]);
-        expect(text).toContain('Never skip a stage');
-        expect(text).not.toMatch(/kubectl (delete|wait|exec)/);
-        expect(next.plan.includes('neither gets Ready')).toBe(stage.startsWith('1:12 '));
-        // Only a voter can lead, and a single one that stays can't take over.
-        expect(next.plan.includes('make it hand over')).toBe(
-          /^1:(\d{2,4}) .* (\d):\1\2$/.test(stage),
-        );
-        expect(next.plan.includes('write the files again')).toBe(!isLast);
-      }
+  ])('go from %j to %j voters and observers, then stay unchanged', async (from, to, stages) => {
+    let { text } = await write(undefined, from);
+    for (const stage of stages) {
+      const next = await write(text, to);
+      text = next.text;
+      const isLast = stage === stages.at(-1);
+      if (isPosix) expect(startPods(text)).toBe(stage);
+      expect(next.notes).toEqual([
+        expect.stringContaining(`kubernetes.yml is ${isLast ? 'the last' : 'one'} stage`),
+      ]);
+      expect(text).toContain('Never skip a stage');
+      expect(text).not.toMatch(/kubectl (delete|wait|exec)/);
+      expect(next.plan.includes('neither gets Ready')).toBe(stage.startsWith('1:12 '));
+      // Only a voter can lead, and a single one that stays can't take over.
+      expect(next.plan.includes('make it hand over')).toBe(
+        /^1:(\d{2,4}) .* (\d):\1\2$/.test(stage),
+      );
+      expect(next.plan.includes('write the files again')).toBe(!isLast);
+    }
 
-      expect(await write(text, to)).toMatchObject({ text, notes: [] });
-    },
-  );
+    expect(await write(text, to)).toMatchObject({ text, notes: [] });
+  });
 });

@@ -20,7 +20,7 @@ const MACHINES = [
 ];
 
 describe.each(SAMPLES)('the files of the %s plan', (name) => {
-  it.each(MACHINES)('divide its machine with %j', { tags: 'slow' }, (stated) => {
+  it.each(MACHINES)('divide its machine with %j', (stated) => {
     const evaluated = evaluateSample(name, stated);
     const { memory, heap, disk } = evaluated.computed.sizing.machine;
     const files = generateFiles(evaluated);

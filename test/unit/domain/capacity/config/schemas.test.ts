@@ -55,26 +55,22 @@ describe('docker-compose.yml', () => {
 });
 
 describe('kubernetes.yml', () => {
-  it.each(SAMPLES)(
-    'conforms to the Kubernetes schemas for the %s plan',
-    { tags: 'slow' },
-    (name) => {
-      const reads = { observers: name === 'queue' ? 2 : 0 };
-      const text = yamlOf('kubernetes.yml', evaluateSample(name, reads, HOSTILE));
-      const kinds = parseAllDocuments(text).map((document) => {
-        expect(document.errors).toEqual([]);
-        const value = document.toJS() as { kind: keyof typeof KINDS } & Record<string, unknown>;
-        // Make sure that the validator can actually fail.
-        const wrong = { ...value, spec: 'none' } as never;
-        expect(() => new KINDS[value.kind](wrong).validate()).toThrow();
-        new KINDS[value.kind](value as never).validate();
-        return value.kind;
-      });
-      const sets = name === 'queue' ? ['StatefulSet', 'StatefulSet'] : ['StatefulSet'];
-      const others = ['Service', 'Service', 'PodDisruptionBudget', 'NetworkPolicy'];
-      expect(kinds).toEqual([...others, ...sets]);
-    },
-  );
+  it.each(SAMPLES)('conforms to the Kubernetes schemas for the %s plan', (name) => {
+    const reads = { observers: name === 'queue' ? 2 : 0 };
+    const text = yamlOf('kubernetes.yml', evaluateSample(name, reads, HOSTILE));
+    const kinds = parseAllDocuments(text).map((document) => {
+      expect(document.errors).toEqual([]);
+      const value = document.toJS() as { kind: keyof typeof KINDS } & Record<string, unknown>;
+      // Make sure that the validator can actually fail.
+      const wrong = { ...value, spec: 'none' } as never;
+      expect(() => new KINDS[value.kind](wrong).validate()).toThrow();
+      new KINDS[value.kind](value as never).validate();
+      return value.kind;
+    });
+    const sets = name === 'queue' ? ['StatefulSet', 'StatefulSet'] : ['StatefulSet'];
+    const others = ['Service', 'Service', 'PodDisruptionBudget', 'NetworkPolicy'];
+    expect(kinds).toEqual([...others, ...sets]);
+  });
 
   /** Enough read load to require one observer in addition to three voters. */
   const observed = evaluateSample('queue', { observers: 1 });

@@ -93,7 +93,7 @@ describe('quorum commits', () => {
     expect(commit).toBeLessThanOrEqual(mean.high);
   });
 
-  test('larger quorums reduce the tail latency caused by variable disks', { tags: 'slow' }, () => {
+  test('larger quorums reduce the tail latency caused by variable disks', () => {
     const tails = [1, 3, 5, 9].map((voters) => {
       const random = seededRandom(5);
       const log = { append: 20e-6, maxBatch: 1000, fsync: lognormal(1e-3, 4, random) };

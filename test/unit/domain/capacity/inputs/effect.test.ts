@@ -116,11 +116,7 @@ describe('every plan input changes the answer, a result or a file', () => {
     // Like the title, a server type's name only tells the reader which one is meant.
     .filter(({ path }) => path.at(-1) !== 'name');
 
-  it.each(inputs.map((leaf) => [pathText(leaf.path), leaf] as const))(
-    '%s',
-    { tags: 'slow' },
-    (_, leaf) => {
-      expect(PLANS.some((plan) => hasEffect(leaf, plan))).toBe(true);
-    },
-  );
+  it.each(inputs.map((leaf) => [pathText(leaf.path), leaf] as const))('%s', (_, leaf) => {
+    expect(PLANS.some((plan) => hasEffect(leaf, plan))).toBe(true);
+  });
 });

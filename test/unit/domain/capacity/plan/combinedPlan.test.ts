@@ -66,7 +66,7 @@ function listMisses(input: PlanInput): object[] {
   return isProblems(result) ? result : result.goals.filter(({ isMet }) => !isMet);
 }
 
-it('a combined plan satisfies the plan of each of its applications', { tags: 'slow' }, () => {
+it('a combined plan satisfies the plan of each of its applications', () => {
   const property = fc.property(anyApplications, anyEnsemble, (applications, ensemble) => {
     const input = inputOf({ uses: Object.fromEntries(applications), ensemble });
     fc.pre(listMisses(input).length === 0);

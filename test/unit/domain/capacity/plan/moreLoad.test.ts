@@ -102,7 +102,6 @@ function listShrunk(before: Order, after: Order): string[] {
 
 test.each([...APPLICATIONS, ...WORKLOADS])(
   'adding or raising $name never orders less',
-  { tags: 'slow' },
   (source) => {
     const { name, fields, grows = [] } = source;
     const anyOther = fc.oneof(...APPLICATIONS.filter((other) => other !== source).map(anyLoad));

@@ -169,35 +169,31 @@ const withBestServers = (document: { readonly ensemble: object }): object => ({
   },
 });
 
-test(
-  'any offered plan passes the check, needs each change and takes a bounded search',
-  { tags: 'slow' },
-  () => {
-    let repaired = 0;
-    const numRuns = effort(25, 200);
-    assert(
-      property(anyPlanDocument, (document) => {
-        const { changes, obstacles, evaluations } = findNearestPlan(inputOf(document));
-        expect(evaluations).toBeLessThan(400);
-        for (const { input } of changes) {
-          expect(input).not.toMatch(/^ownLoad|measured|fsync|RoundTrip/);
-        }
+test('any offered plan passes the check, needs each change and takes a bounded search', () => {
+  let repaired = 0;
+  const numRuns = effort(25, 200);
+  assert(
+    property(anyPlanDocument, (document) => {
+      const { changes, obstacles, evaluations } = findNearestPlan(inputOf(document));
+      expect(evaluations).toBeLessThan(400);
+      for (const { input } of changes) {
+        expect(input).not.toMatch(/^ownLoad|measured|fsync|RoundTrip/);
+      }
 
-        expect(passes(changed(document, changes))).toBe(obstacles.length === 0);
-        if (obstacles.length > 0) {
-          // Giving up is wrong if the best hardware and the loosest goals would work.
-          expect(passes(inputOf(withBestServers(document)))).toBe(false);
-          return;
-        }
+      expect(passes(changed(document, changes))).toBe(obstacles.length === 0);
+      if (obstacles.length > 0) {
+        // Giving up is wrong if the best hardware and the loosest goals would work.
+        expect(passes(inputOf(withBestServers(document)))).toBe(false);
+        return;
+      }
 
-        if (changes.length > 1) repaired++;
-        for (const left of changes) {
-          const others = changes.filter((change) => change !== left);
-          expect(passes(changed(document, others)), left.input).toBe(false);
-        }
-      }),
-      { numRuns },
-    );
-    expect(repaired).toBeGreaterThan(0);
-  },
-);
+      if (changes.length > 1) repaired++;
+      for (const left of changes) {
+        const others = changes.filter((change) => change !== left);
+        expect(passes(changed(document, others)), left.input).toBe(false);
+      }
+    }),
+    { numRuns },
+  );
+  expect(repaired).toBeGreaterThan(0);
+});

@@ -252,7 +252,7 @@ function judge(input: PlanInput, way: Way): boolean | undefined {
 describe.each(SAMPLES)('the order for a %s', (use) => {
   it(
     'holds when its copies are placed and the planned failures removed, and a smaller one doesn’t',
-    { tags: 'slow', timeout: effort(120_000, 1_800_000) },
+    { timeout: effort(120_000, 1_800_000) },
     () => {
       const ways = use === 'queue' ? SHARD_COUNTS : ALL_WAYS;
       const ofRings: boolean[] = [];

@@ -56,31 +56,27 @@ describe('published pools', () => {
     pool: { preset: 'even-shards', ...pool },
   });
 
-  it(
-    'refuses none, and has ten of the twelve totals within a factor of 2.5',
-    { tags: 'slow' },
-    () => {
-      const outliers = published.cases.filter((found) => {
-        const {
-          plan,
-          computed: { pool },
-        } = evaluateOrThrow(inputOf(planOf(found)));
-        expect(
-          plan.goals.filter(({ isMet }) => !isMet),
-          found.id,
-        ).toEqual([]);
-        const field = found.compare === 'cores' ? 'cores' : `${found.compare}Bytes`;
-        const ours = pool
-          ? pool.size.servers * Number(valueAt(pool.type, [field]))
-          : valueOf(plan, 'pool.storage');
-        const ratio = ours / (found.count * Number(valueAt(found.server, [field])));
-        return !(ratio >= 1 / 2.5 && ratio <= 2.5);
-      });
-      expect(published.cases).toHaveLength(12);
-      // One is a benchmark at saturation. The other takes a quarter of the default bytes per file.
-      expect(outliers.map(({ id }) => id)).toEqual(['confluent', 'juicefs']);
-    },
-  );
+  it('refuses none, and has ten of the twelve totals within a factor of 2.5', () => {
+    const outliers = published.cases.filter((found) => {
+      const {
+        plan,
+        computed: { pool },
+      } = evaluateOrThrow(inputOf(planOf(found)));
+      expect(
+        plan.goals.filter(({ isMet }) => !isMet),
+        found.id,
+      ).toEqual([]);
+      const field = found.compare === 'cores' ? 'cores' : `${found.compare}Bytes`;
+      const ours = pool
+        ? pool.size.servers * Number(valueAt(pool.type, [field]))
+        : valueOf(plan, 'pool.storage');
+      const ratio = ours / (found.count * Number(valueAt(found.server, [field])));
+      return !(ratio >= 1 / 2.5 && ratio <= 2.5);
+    });
+    expect(published.cases).toHaveLength(12);
+    // One is a benchmark at saturation. The other takes a quarter of the default bytes per file.
+    expect(outliers.map(({ id }) => id)).toEqual(['confluent', 'juicefs']);
+  });
 
   it('agrees with an independent calculation, on their servers and on ours', () => {
     const counts = published.cases
@@ -109,57 +105,46 @@ describe.each(SAMPLES)('the order for a %s', (use) => {
   const own = { instanceTypes: [{ cores: 8, memoryBytes: 64 * GIB, diskBytes: 4e12 }] };
   const base = use === 'metadata' ? own : {};
 
-  it(
-    'never shrinks with more load on a fixed server, and never triples when it doubles',
-    { tags: 'slow' },
-    () => {
-      const scale = fc.integer({ min: 1, max: 100 });
-      const cases = fc.record({
-        rate: scale,
-        data: scale,
-        more: scale,
-        copies: fc.integer({ min: 2, max: 3 }),
-        server:
-          use === 'metadata'
-            ? fc.constant(own)
-            : fc.constantFrom<object>(own, { cores: 4 }, { cores: 16 }),
-        pool: fc.record({
-          preset: fc.constantFrom('even-shards', ...(use === 'queue' ? [] : ['twemproxy-ketama'])),
-          spareServers: fc.integer({ min: 1, max: 3 }),
-          survivesZoneLoss: fc.boolean(),
-        }),
-      });
-      fc.assert(
-        fc.property(
-          cases,
-          fc.boolean(),
-          ({ rate, data, more, copies, server, pool }, hasCopies) => {
-            // Two copies have no quorum without one of them.
-            fc.pre(
-              !hasCopies ||
-                copies > 2 ||
-                !pool.survivesZoneLoss ||
-                ['cache', 'queue'].includes(use),
-            );
-            const stated = hasCopies && {
-              [use === 'metadata' ? 'replicas' : 'replicationFactor']: copies,
-            };
-            const at = (...scales: [number, number]) =>
-              count({
-                uses: { [use]: { ...LOADS[use](...scales), ...stated } },
-                pool: { ...pool, ...server, zones: 3 },
-              });
-            const servers = at(rate, data);
-            expect(at(rate + more, data)).toBeGreaterThanOrEqual(servers);
-            // More partitions can also be shared more evenly.
-            if (use !== 'queue') expect(at(rate, data + more)).toBeGreaterThanOrEqual(servers);
-            expect(at(2 * rate, 2 * data)).toBeLessThan(3 * servers);
-          },
-        ),
-        { numRuns: effort(15, 1000) },
-      );
-    },
-  );
+  it('never shrinks with more load on a fixed server, and never triples when it doubles', () => {
+    const scale = fc.integer({ min: 1, max: 100 });
+    const cases = fc.record({
+      rate: scale,
+      data: scale,
+      more: scale,
+      copies: fc.integer({ min: 2, max: 3 }),
+      server:
+        use === 'metadata'
+          ? fc.constant(own)
+          : fc.constantFrom<object>(own, { cores: 4 }, { cores: 16 }),
+      pool: fc.record({
+        preset: fc.constantFrom('even-shards', ...(use === 'queue' ? [] : ['twemproxy-ketama'])),
+        spareServers: fc.integer({ min: 1, max: 3 }),
+        survivesZoneLoss: fc.boolean(),
+      }),
+    });
+    fc.assert(
+      fc.property(cases, fc.boolean(), ({ rate, data, more, copies, server, pool }, hasCopies) => {
+        // Two copies have no quorum without one of them.
+        fc.pre(
+          !hasCopies || copies > 2 || !pool.survivesZoneLoss || ['cache', 'queue'].includes(use),
+        );
+        const stated = hasCopies && {
+          [use === 'metadata' ? 'replicas' : 'replicationFactor']: copies,
+        };
+        const at = (...scales: [number, number]) =>
+          count({
+            uses: { [use]: { ...LOADS[use](...scales), ...stated } },
+            pool: { ...pool, ...server, zones: 3 },
+          });
+        const servers = at(rate, data);
+        expect(at(rate + more, data)).toBeGreaterThanOrEqual(servers);
+        // More partitions can also be shared more evenly.
+        if (use !== 'queue') expect(at(rate, data + more)).toBeGreaterThanOrEqual(servers);
+        expect(at(2 * rate, 2 * data)).toBeLessThan(3 * servers);
+      }),
+      { numRuns: effort(15, 1000) },
+    );
+  });
 
   it('is for the load at the horizon', () => {
     const growing = { uses: { [use]: LOADS[use](10) }, pool: base, ensemble: { growthPerYear: 1 } };
@@ -172,31 +157,27 @@ describe.each(SAMPLES)('the order for a %s', (use) => {
   it.each([
     [100, 1],
     [1, 100],
-  ])(
-    'lists every default that changes it, at %d× the requests and %d× the data',
-    { tags: 'slow' },
-    (rate, data) => {
-      const plan = { uses: { [use]: LOADS[use](rate, data) }, pool: base };
-      const input = inputOf(plan);
-      const orderOf = (changed: unknown) => {
-        const pool = choose(changed as object);
-        return pool && JSON.stringify([pool.size.servers, pool.type]);
-      };
+  ])('lists every default that changes it, at %d× the requests and %d× the data', (rate, data) => {
+    const plan = { uses: { [use]: LOADS[use](rate, data) }, pool: base };
+    const input = inputOf(plan);
+    const orderOf = (changed: unknown) => {
+      const pool = choose(changed as object);
+      return pool && JSON.stringify([pool.size.servers, pool.type]);
+    };
 
-      const before = orderOf(plan);
-      const listed = listAssumptions(evaluateOrThrow(input)).join();
-      const hidden = listLeaves().filter(({ path, field }) => {
-        const value = valueAt(input, path);
-        // A default of 0 leaves something out, such as a limit.
-        if (field.kind !== 'number' || !value || valueAt(plan, path) !== undefined) return false;
-        if (listed.includes(` ${field.label}: `)) return false;
-        return [field.minimum, field.maximum].some(
-          (other) => (orderOf(withValueAt(plan, path, other)) ?? before) !== before,
-        );
-      });
-      expect(hidden.map(({ path }) => pathText(path))).toEqual([]);
-    },
-  );
+    const before = orderOf(plan);
+    const listed = listAssumptions(evaluateOrThrow(input)).join();
+    const hidden = listLeaves().filter(({ path, field }) => {
+      const value = valueAt(input, path);
+      // A default of 0 leaves something out, such as a limit.
+      if (field.kind !== 'number' || !value || valueAt(plan, path) !== undefined) return false;
+      if (listed.includes(` ${field.label}: `)) return false;
+      return [field.minimum, field.maximum].some(
+        (other) => (orderOf(withValueAt(plan, path, other)) ?? before) !== before,
+      );
+    });
+    expect(hidden.map(({ path }) => pathText(path))).toEqual([]);
+  });
 });
 
 describe('whole copies', () => {

@@ -10,23 +10,19 @@ import { evaluateOrThrow, inputOf } from '../plan/planSupport';
 const exampleOf = (use: string) => getInitialValue(`uses.${use}`) as object;
 
 describe("an application's assumptions", () => {
-  it.each(Object.keys(PROFILES))(
-    'name every input of %s that the wizard omits',
-    { tags: 'slow' },
-    (use) => {
-      const plan = { uses: { [use]: exampleOf(use) } };
-      const evaluated = evaluateOrThrow(inputOf(plan));
-      const omitted = listLeaves()
-        .filter(({ path }) => path[1] === use && valueAt(plan, path) === undefined)
-        .map(({ field }) => field.label);
-      for (const text of [
-        formatPlan('', evaluated, { hasDetails: true }),
-        findFile(generateFiles(evaluated), 'PLAN.md').text,
-      ]) {
-        expect(omitted.filter((label) => !text.includes(` ${label}: `))).toEqual([]);
-      }
-    },
-  );
+  it.each(Object.keys(PROFILES))('name every input of %s that the wizard omits', (use) => {
+    const plan = { uses: { [use]: exampleOf(use) } };
+    const evaluated = evaluateOrThrow(inputOf(plan));
+    const omitted = listLeaves()
+      .filter(({ path }) => path[1] === use && valueAt(plan, path) === undefined)
+      .map(({ field }) => field.label);
+    for (const text of [
+      formatPlan('', evaluated, { hasDetails: true }),
+      findFile(generateFiles(evaluated), 'PLAN.md').text,
+    ]) {
+      expect(omitted.filter((label) => !text.includes(` ${label}: `))).toEqual([]);
+    }
+  });
 
   it('say whose they are, and leave out what was entered', () => {
     const uses = {

@@ -259,51 +259,47 @@ describe('a plan saved from a running ensemble', () => {
     }
   });
 
-  it(
-    'counts the applications in the tree, without counting their load twice',
-    { tags: 'slow' },
-    async () => {
-      const tree = new MemoryTree().put('/solr/configs');
-      const on = (...nodes: string[]) => ({
-        replicas: Object.fromEntries(nodes.map((node) => [node, { node_name: node }])),
-      });
-      // The largest collection and topic come last, and only they name the servers that are down.
-      for (let i = 10; i <= 40; i++) {
-        const shards = i < 40 ? { s1: on('a') } : { s1: on('a', 'b'), s2: on('c') };
-        const partitions = i < 40 ? { 0: [1] } : { 0: [1, 2, 3, 4], 1: [1] };
-        tree.put(`/solr/collections/c${i}/state.json`, JSON.stringify({ [`c${i}`]: { shards } }));
-        tree.put(`/kafka/brokers/topics/t${i}`, JSON.stringify({ partitions }));
-      }
+  it('counts the applications in the tree, without counting their load twice', async () => {
+    const tree = new MemoryTree().put('/solr/configs');
+    const on = (...nodes: string[]) => ({
+      replicas: Object.fromEntries(nodes.map((node) => [node, { node_name: node }])),
+    });
+    // The largest collection and topic come last, and only they name the servers that are down.
+    for (let i = 10; i <= 40; i++) {
+      const shards = i < 40 ? { s1: on('a') } : { s1: on('a', 'b'), s2: on('c') };
+      const partitions = i < 40 ? { 0: [1] } : { 0: [1, 2, 3, 4], 1: [1] };
+      tree.put(`/solr/collections/c${i}/state.json`, JSON.stringify({ [`c${i}`]: { shards } }));
+      tree.put(`/kafka/brokers/topics/t${i}`, JSON.stringify({ partitions }));
+    }
 
-      tree.put('/solr/live_nodes/a').put('/kafka/controller_epoch').put('/kafka/brokers/ids/1');
-      for (const shard of [1, 2]) {
-        for (const name of ['log', 'columns', 'metadata', `replicas/r${shard}`]) {
-          tree.put(`/ch/${shard}/events/${name}`);
-        }
+    tree.put('/solr/live_nodes/a').put('/kafka/controller_epoch').put('/kafka/brokers/ids/1');
+    for (const shard of [1, 2]) {
+      for (const name of ['log', 'columns', 'metadata', `replicas/r${shard}`]) {
+        tree.put(`/ch/${shard}/events/${name}`);
       }
+    }
 
-      for (const name of ['hbaseid', 'rs/a', 'table/t', 'replication/peers/1']) {
-        tree.put(`/hbase/${name}`);
-      }
+    for (const name of ['hbaseid', 'rs/a', 'table/t', 'replication/peers/1']) {
+      tree.put(`/hbase/${name}`);
+    }
 
-      const source = new ApplicationTree(tree.source(), { now: 0, chroot: '' });
-      const applications = await detectApplications(source, { maxZnodes: 100 });
-      const { input } = adopt(observe(), { applications });
-      expect(input).toMatchObject({
-        title: 'prod (ClickHouse, HBase, Kafka, Solr)',
-        uses: {
-          solr: { nodes: 3, collections: 31, shards: 2, replicas: 2 },
-          clickhouse: { tables: 1, shards: 2 },
-          hbase: { regionServers: 1, peers: 1 },
-          kafka: { brokers: 4, partitions: 32, largestTopic: 2, replicas: 4 },
-        },
-      });
-      expect(evaluateOrThrow(input).computed.sizing.znodes).toBeCloseTo(50_000, -1);
-      expect(applications[0]?.isPartial).toBe(false);
-      tree.denied.add('/solr/collections/c40/state.json');
-      expect((await detectApplications(source, { maxZnodes: 100 })).at(-1)?.isPartial).toBe(true);
-    },
-  );
+    const source = new ApplicationTree(tree.source(), { now: 0, chroot: '' });
+    const applications = await detectApplications(source, { maxZnodes: 100 });
+    const { input } = adopt(observe(), { applications });
+    expect(input).toMatchObject({
+      title: 'prod (ClickHouse, HBase, Kafka, Solr)',
+      uses: {
+        solr: { nodes: 3, collections: 31, shards: 2, replicas: 2 },
+        clickhouse: { tables: 1, shards: 2 },
+        hbase: { regionServers: 1, peers: 1 },
+        kafka: { brokers: 4, partitions: 32, largestTopic: 2, replicas: 4 },
+      },
+    });
+    expect(evaluateOrThrow(input).computed.sizing.znodes).toBeCloseTo(50_000, -1);
+    expect(applications[0]?.isPartial).toBe(false);
+    tree.denied.add('/solr/collections/c40/state.json');
+    expect((await detectApplications(source, { maxZnodes: 100 })).at(-1)?.isPartial).toBe(true);
+  });
 
   it('leaves out a profile that has far more znodes than the servers', () => {
     const inputs = { nodes: 100, collections: 100_000, shards: 4, replicas: 3 };

@@ -78,7 +78,7 @@ describe('chart rows', () => {
     ]);
   });
 
-  test('keep at most one hour and MAX_ROWS rows', { tags: 'slow' }, () => {
+  test('keep at most one hour and MAX_ROWS rows', () => {
     const { rows } = simulated(800, 1);
     expect(rows.all.length).toBe(3_600_000 / INTERVAL_MS + 1);
     const quick = new Rows();

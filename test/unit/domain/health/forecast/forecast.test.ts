@@ -150,24 +150,20 @@ describe('forecastLimit', () => {
     expect(daysUntil(history, SHAPE_LIMIT)[1]).toEqual(near(trueDays));
   });
 
-  it.each(Object.keys(GROWTH_SHAPES))(
-    'dates the family %s',
-    { tags: 'slow', timeout: 120_000 },
-    (name) => {
-      const count = effort(1, 20);
-      const seeds = Array.from({ length: count }, (_, i) => 100_000 + i);
-      const wrong = seeds.filter((seed) => {
-        const { history, trueDays } = generateShape(name, seed, NOW);
-        const days = daysUntil(history, SHAPE_LIMIT);
-        const likely = typeof days === 'string' ? null : days[1];
-        return !isCloseEnough(
-          typeof likely === 'number' && likely < 365 ? likely : undefined,
-          trueDays,
-        );
-      });
-      expect(wrong.length).toBeLessThanOrEqual(0.15 * count);
-    },
-  );
+  it.each(Object.keys(GROWTH_SHAPES))('dates the family %s', { timeout: 120_000 }, (name) => {
+    const count = effort(1, 20);
+    const seeds = Array.from({ length: count }, (_, i) => 100_000 + i);
+    const wrong = seeds.filter((seed) => {
+      const { history, trueDays } = generateShape(name, seed, NOW);
+      const days = daysUntil(history, SHAPE_LIMIT);
+      const likely = typeof days === 'string' ? null : days[1];
+      return !isCloseEnough(
+        typeof likely === 'number' && likely < 365 ? likely : undefined,
+        trueDays,
+      );
+    });
+    expect(wrong.length).toBeLessThanOrEqual(0.15 * count);
+  });
 
   it('needs two weeks of recent, finite values', () => {
     const growing = (day: number): number => 500 + day;
@@ -203,27 +199,23 @@ describe('forecastLimit', () => {
   });
 
   // The method was tuned on the seeds below 30,000.
-  it(
-    'passes the backtest on histories that it was not tuned on',
-    { tags: 'slow', timeout: 300_000 },
-    () => {
-      const count = effort(100, 1000);
-      let covered = 0;
-      let falseDates = 0;
-      for (let seed = 100_000; seed < 100_000 + count; seed++) {
-        const { history, limit, now, trueDate } = generateHistory(seed);
-        const forecast = forecastLimit(history, limit, now);
-        if (forecast.kind !== 'growing') continue;
+  it('passes the backtest on histories that it was not tuned on', { timeout: 300_000 }, () => {
+    const count = effort(100, 1000);
+    let covered = 0;
+    let falseDates = 0;
+    for (let seed = 100_000; seed < 100_000 + count; seed++) {
+      const { history, limit, now, trueDate } = generateHistory(seed);
+      const forecast = forecastLimit(history, limit, now);
+      if (forecast.kind !== 'growing') continue;
 
-        const earliest = forecast.reached.earliest ?? Infinity;
-        const latest = forecast.reached.latest ?? Infinity;
-        if (trueDate === undefined) falseDates += Number(earliest < now + 365 * DAY_MS);
-        else covered += Number(earliest <= trueDate && trueDate <= latest);
-      }
+      const earliest = forecast.reached.earliest ?? Infinity;
+      const latest = forecast.reached.latest ?? Infinity;
+      if (trueDate === undefined) falseDates += Number(earliest < now + 365 * DAY_MS);
+      else covered += Number(earliest <= trueDate && trueDate <= latest);
+    }
 
-      expect(covered / (count / 2)).toBeGreaterThanOrEqual(0.7);
-      expect(covered / (count / 2)).toBeLessThanOrEqual(0.9);
-      expect(falseDates / (count / 2)).toBeLessThanOrEqual(0.05);
-    },
-  );
+    expect(covered / (count / 2)).toBeGreaterThanOrEqual(0.7);
+    expect(covered / (count / 2)).toBeLessThanOrEqual(0.9);
+    expect(falseDates / (count / 2)).toBeLessThanOrEqual(0.05);
+  });
 });

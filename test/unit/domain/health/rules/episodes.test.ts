@@ -85,49 +85,37 @@ describe('a generated timeline', () => {
   const play = (events: readonly { text: string }[], end = '') =>
     watch(CALM + events.map(({ text }) => text + CALM).join('') + end, { keepSince: 0 });
 
-  it(
-    'ends with exactly the harm in it, and with every claim that a rollout needs',
-    { tags: 'slow' },
-    () => {
-      fc.assert(
-        fc.property(timelines, (events) => {
-          const report = play(events);
-          const harms = new Set(events.flatMap(({ rule }) => rule ?? []));
-          expect(
-            problemsOfReport(report)
-              .map(({ rule }) => rule)
-              .sort(),
-          ).toEqual([...harms].sort());
-          expect(verdictOf(report)).toBe(harms.size > 0 ? 'warning' : 'healthy');
-          expect(report.claims?.filter(({ status }) => status !== 'confirmed')).toEqual([]);
-          expect(chooseNextStep(report)).toBeUndefined();
-        }),
-        { numRuns: effort(8, 100) },
-      );
-    },
-  );
+  it('ends with exactly the harm in it, and with every claim that a rollout needs', () => {
+    fc.assert(
+      fc.property(timelines, (events) => {
+        const report = play(events);
+        const harms = new Set(events.flatMap(({ rule }) => rule ?? []));
+        expect(
+          problemsOfReport(report)
+            .map(({ rule }) => rule)
+            .sort(),
+        ).toEqual([...harms].sort());
+        expect(verdictOf(report)).toBe(harms.size > 0 ? 'warning' : 'healthy');
+        expect(report.claims?.filter(({ status }) => status !== 'confirmed')).toEqual([]);
+        expect(chooseNextStep(report)).toBeUndefined();
+      }),
+      { numRuns: effort(8, 100) },
+    );
+  });
 
-  it(
-    'changes neither the answer, the cause nor the next step of a later fault',
-    { tags: 'slow' },
-    () => {
-      fc.assert(
-        fc.property(
-          timelines,
-          lasting(5, 5, '.c.', 'ecc', 'ttt', 'ccc', 'qqq'),
-          (events, fault) => {
-            const [after, alone] = [play(events, fault), play([], fault)].map((report) => [
-              describeVerdict(report),
-              chooseNextStep(report),
-              problemsOfReport(report).flatMap(({ isOver, cause }) => (isOver ? [] : [cause])),
-            ]);
-            expect(after).toEqual(alone);
-          },
-        ),
-        { numRuns: effort(8, 100) },
-      );
-    },
-  );
+  it('changes neither the answer, the cause nor the next step of a later fault', () => {
+    fc.assert(
+      fc.property(timelines, lasting(5, 5, '.c.', 'ecc', 'ttt', 'ccc', 'qqq'), (events, fault) => {
+        const [after, alone] = [play(events, fault), play([], fault)].map((report) => [
+          describeVerdict(report),
+          chooseNextStep(report),
+          problemsOfReport(report).flatMap(({ isOver, cause }) => (isOver ? [] : [cause])),
+        ]);
+        expect(after).toEqual(alone);
+      }),
+      { numRuns: effort(8, 100) },
+    );
+  });
 });
 
 it.each([OVERLOAD, PAUSE])('forgets "%s" after 15 minutes, unless a check still runs', (harm) => {
@@ -147,36 +135,32 @@ it.each(['exx ', 'xxx ', 'ttt '])(
   },
 );
 
-it(
-  'keeps separate outages apart, and gives the times and text of the longest',
-  { tags: 'slow' },
-  () => {
-    const outages = fc.uniqueArray(
-      fc.record({ word: fc.constantFrom('eee ', 'ecc '), count: fc.integer({ min: 6, max: 12 }) }),
-      { minLength: 2, maxLength: 3, selector: ({ count }) => count },
-    );
-    fc.assert(
-      fc.property(outages, (all) => {
-        const longest = all.reduce((a, b) => (b.count > a.count ? b : a));
-        const play = (shown: typeof all) =>
-          watch(
-            CALM +
-              all
-                .map((one) => (shown.includes(one) ? one.word : '... ').repeat(one.count) + CALM)
-                .join(''),
-          );
-        const [alone] = problemsOfReport(play([longest]));
-        const title = alone?.title.replace(')', `, the worst of ${all.length} incidents)`);
-        const report = play(all);
-        const summary = formatSummary('zk', report);
-        expect(describeVerdict(report)).toBe(`Working now. ${title}`);
-        expect(summary).toContain(title);
-        expect(summary.includes('Latest')).toBe(longest !== all.at(-1));
-      }),
-      { numRuns: effort(8, 100) },
-    );
-  },
-);
+it('keeps separate outages apart, and gives the times and text of the longest', () => {
+  const outages = fc.uniqueArray(
+    fc.record({ word: fc.constantFrom('eee ', 'ecc '), count: fc.integer({ min: 6, max: 12 }) }),
+    { minLength: 2, maxLength: 3, selector: ({ count }) => count },
+  );
+  fc.assert(
+    fc.property(outages, (all) => {
+      const longest = all.reduce((a, b) => (b.count > a.count ? b : a));
+      const play = (shown: typeof all) =>
+        watch(
+          CALM +
+            all
+              .map((one) => (shown.includes(one) ? one.word : '... ').repeat(one.count) + CALM)
+              .join(''),
+        );
+      const [alone] = problemsOfReport(play([longest]));
+      const title = alone?.title.replace(')', `, the worst of ${all.length} incidents)`);
+      const report = play(all);
+      const summary = formatSummary('zk', report);
+      expect(describeVerdict(report)).toBe(`Working now. ${title}`);
+      expect(summary).toContain(title);
+      expect(summary.includes('Latest')).toBe(longest !== all.at(-1));
+    }),
+    { numRuns: effort(8, 100) },
+  );
+});
 
 it.each([
   [2, []],

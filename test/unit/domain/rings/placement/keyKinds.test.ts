@@ -55,20 +55,16 @@ describe('client addresses as keys', () => {
   });
 });
 
-it.each(['nginx-hash', 'nginx-ip-hash'])(
-  '%s moves only the share of a down server',
-  { tags: 'slow' },
-  (preset) => {
-    const list = servers(4);
-    const after = place(
-      preset,
-      list.map((server, i) => ({ ...server, down: i === 1 })),
-    );
-    expect(after.shares()[1]).toBe(0);
-    expect(sum(after.shares())).toBeCloseTo(1);
-    expect(computeMovement(place(preset, list), after).moved).toBeCloseTo(0.25, 1);
-  },
-);
+it.each(['nginx-hash', 'nginx-ip-hash'])('%s moves only the share of a down server', (preset) => {
+  const list = servers(4);
+  const after = place(
+    preset,
+    list.map((server, i) => ({ ...server, down: i === 1 })),
+  );
+  expect(after.shares()[1]).toBe(0);
+  expect(sum(after.shares())).toBeCloseTo(1);
+  expect(computeMovement(place(preset, list), after).moved).toBeCloseTo(0.25, 1);
+});
 
 it('rejects a balance algorithm that HAProxy would reject or that does not hash', () => {
   for (const balance of ['leastconn', 'uri depth 0', 'uri len']) {

@@ -46,7 +46,7 @@ const changes: Readonly<Record<string, readonly Server[]>> = {
 describe.each(['twemproxy-ketama', 'spymemcached-ketama', 'haproxy-consistent', 'uhashring'])(
   'incremental update of a large %s ring',
   (preset) => {
-    it.each(Object.keys(changes))('matches a full rebuild with %s', { tags: 'slow' }, (change) => {
+    it.each(Object.keys(changes))('matches a full rebuild with %s', (change) => {
       const after = changes[change] ?? [];
       expect(ringOf(preset, all, after)).toBe(ringOf(preset, after));
     });

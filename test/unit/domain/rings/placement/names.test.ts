@@ -97,7 +97,7 @@ describe('named servers that get other addresses', () => {
     hosts.map((host, i) => ({ name: `s${i + 1}`, address: `10.0.0.${host}:80` }));
   const named = presets.filter(({ names, assignment }) => names && !assignment).map(({ id }) => id);
 
-  it.each(named)('%s moves the keys whose machine changes', { tags: 'slow' }, (preset) => {
+  it.each(named)('%s moves the keys whose machine changes', (preset) => {
     const before = place(preset, at(1, 2, 3, 4));
     for (const servers of [at(2, 1, 3, 4), ...effort([], [at(7, 2, 3, 4), at(2, 2, 3, 4)])]) {
       const after = place(preset, servers);

@@ -28,7 +28,6 @@ describe('placement work limits', () => {
     ['jump', 1_000, 2_000, 1 / 2],
   ])(
     'falls back to estimating movement for %s from %d to %d servers',
-    { tags: 'slow' },
     (preset, from, to, expected) => {
       const { moved, error } = computeMovement(place(preset, from), place(preset, to));
       expect(error).toBeGreaterThan(0);

@@ -144,7 +144,7 @@ describe('malicious pool files', () => {
     ],
     ['deep nesting', 'envoy.yaml', '['.repeat(200_000)],
     ['deep nesting', 'dubbo.xml', '<a>'.repeat(200_000)],
-  ])('quickly reads a file with %s: %s', { tags: 'slow' }, (_, name, text) => {
+  ])('quickly reads a file with %s: %s', (_, name, text) => {
     expect(cpuMs(() => readPools(text, name))).toBeLessThan(MAX_MS);
   });
 });

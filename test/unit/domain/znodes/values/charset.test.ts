@@ -50,7 +50,6 @@ describe('charsets', () => {
 
   it.each(['gb18030', 'gbk', 'big5', 'shift_jis', 'euc-jp', 'euc-kr', 'windows-1253', 'koi8-r'])(
     'encodes every two-byte character of %s',
-    { tags: 'slow' },
     (charset) => {
       const decoder = new TextDecoder(charset);
       const bytes = Array.from({ length: 0xe0 }, (_, i) => 0x20 + i);

@@ -23,7 +23,6 @@ const owning = (count: number, parent: string) =>
 describe('rebalance', () => {
   it.each([[[0, 230, 70]], [[211, 89, 0]], [[0, 69, 75, 70, 86]], [[0, 0, 0, 0, 90, 300, 311]]])(
     'evens out %j, disturbing only the excess',
-    { tags: 'slow' },
     async (counts) => {
       const mean = sum(counts) / counts.length;
       for (let seed = 1; seed <= 5; seed++) {

@@ -67,35 +67,31 @@ async function setUp({ onTestFinished }: TestContext) {
 }
 
 describe.concurrent('the lock of a rollout', { timeout: 60_000 }, () => {
-  it(
-    'names its holder, stays on one session, and leaves nothing behind',
-    { tags: 'slow' },
-    async (t) => {
-      const { admin, connect, run, owner } = await setUp(t);
-      const owners = new Set<bigint | undefined>();
-      const before = await identifyEnsemble(admin);
-      const { ending } = await run(async (id) => {
-        owners.add(owner());
-        if (id !== 1) return;
+  it('names its holder, stays on one session, and leaves nothing behind', async (t) => {
+    const { admin, connect, run, owner } = await setUp(t);
+    const owners = new Set<bigint | undefined>();
+    const before = await identifyEnsemble(admin);
+    const { ending } = await run(async (id) => {
+      owners.add(owner());
+      if (id !== 1) return;
 
-        const client = await connect();
-        const { data } = await client.getData(ROLLOUT_LOCK);
-        t.expect(JSON.parse(Buffer.from(data).toString())).toMatchObject({
-          user: userInfo().username,
-          host: hostname(),
-          operation: 'restart',
-        });
-        t.expect((await identifyEnsemble(client)).oldestZnodes).toEqual(before.oldestZnodes);
-        const scanOptions = { rateLimiter: new RateLimiter(), who: await client.whoAmI() };
-        const { denied } = await scanAcls(client, ROOT, OPEN_ACL, scanOptions);
-        t.expect(denied).toEqual(['/zookeeper/config']);
-      });
-      t.expect([ending, [...owners], owner()]).toEqual(['done', [t.expect.any(BigInt)], undefined]);
       const client = await connect();
-      t.expect((await client.getChildren(SYSTEM)).names.sort()).toEqual(['config', 'quota']);
-      t.expect((await client.getChildren(ROOT)).names.sort()).toEqual(['app', 'zookeeper']);
-    },
-  );
+      const { data } = await client.getData(ROLLOUT_LOCK);
+      t.expect(JSON.parse(Buffer.from(data).toString())).toMatchObject({
+        user: userInfo().username,
+        host: hostname(),
+        operation: 'restart',
+      });
+      t.expect((await identifyEnsemble(client)).oldestZnodes).toEqual(before.oldestZnodes);
+      const scanOptions = { rateLimiter: new RateLimiter(), who: await client.whoAmI() };
+      const { denied } = await scanAcls(client, ROOT, OPEN_ACL, scanOptions);
+      t.expect(denied).toEqual(['/zookeeper/config']);
+    });
+    t.expect([ending, [...owners], owner()]).toEqual(['done', [t.expect.any(BigInt)], undefined]);
+    const client = await connect();
+    t.expect((await client.getChildren(SYSTEM)).names.sort()).toEqual(['config', 'quota']);
+    t.expect((await client.getChildren(ROOT)).names.sort()).toEqual(['app', 'zookeeper']);
+  });
 
   longIt('outlives its timeout while the only named server is down', async (t) => {
     const { ensemble, run, owner } = await setUp(t);
@@ -171,7 +167,7 @@ describe.concurrent('the lock of a rollout', { timeout: 60_000 }, () => {
     },
   );
 
-  it('is held until the step has ended, after a request to stop', { tags: 'slow' }, async (t) => {
+  it('is held until the step has ended, after a request to stop', async (t) => {
     const { run, owner } = await setUp(t);
     const stop = new AbortController();
     let samples = 0;
@@ -188,7 +184,7 @@ describe.concurrent('the lock of a rollout', { timeout: 60_000 }, () => {
     t.expect(owner()).toBeUndefined();
   });
 
-  it('lets only one of two rollouts act that start together', { tags: 'slow' }, async (t) => {
+  it('lets only one of two rollouts act that start together', async (t) => {
     const { run, acted } = await setUp(t);
     const runs: Promise<{ ending: string }>[] = [];
     // The winner's first step lasts until the other has ended.

@@ -55,7 +55,7 @@ async function listenFrozen({ onTestFinished }: TestContext, port = 0): Promise<
 }
 
 describe.concurrent('a rolling restart', { timeout: 60_000 }, () => {
-  it('takes the leader last', { tags: 'slow' }, async (t) => {
+  it('takes the leader last', async (t) => {
     const { run, acted, preview } = await setUp(t);
     t.expect(await run()).toMatchObject({ ending: 'done', finished: 3, remaining: [] });
     t.expect(acted).toEqual([1, 2, 3]);
@@ -127,23 +127,19 @@ describe.concurrent('a rolling restart', { timeout: 60_000 }, () => {
     t.expect([(await run()).ending, acted]).toEqual(['refused', []]);
   });
 
-  it(
-    'calls a standalone server by its address, also when it fails',
-    { tags: 'slow' },
-    async (t) => {
-      const { ensemble, run } = await setUp(t, { isEnsemble: false });
-      const [{ address }] = ensemble.servers;
-      const { explanation, rows, remaining } = await run(() => ensemble.stop(), {
-        askConsent: () => Promise.resolve(true),
-        stepTimeoutMs: 1_000,
-      });
-      const text = [...explanation, ...remaining.map((step) => describeStep(step))].join(' ');
-      t.expect(rows).toMatchObject([{ label: address, phase: 'failed' }]);
-      t.expect(new Set(text.match(/(?<=server )\d[\d.:]*\d|(?<=server )\d/gi))).toEqual(
-        new Set([address]),
-      );
-    },
-  );
+  it('calls a standalone server by its address, also when it fails', async (t) => {
+    const { ensemble, run } = await setUp(t, { isEnsemble: false });
+    const [{ address }] = ensemble.servers;
+    const { explanation, rows, remaining } = await run(() => ensemble.stop(), {
+      askConsent: () => Promise.resolve(true),
+      stepTimeoutMs: 1_000,
+    });
+    const text = [...explanation, ...remaining.map((step) => describeStep(step))].join(' ');
+    t.expect(rows).toMatchObject([{ label: address, phase: 'failed' }]);
+    t.expect(new Set(text.match(/(?<=server )\d[\d.:]*\d|(?<=server )\d/gi))).toEqual(
+      new Set([address]),
+    );
+  });
 
   it('does not believe a command that succeeds without restarting anything', async (t) => {
     const { run, acted } = await setUp(t);
@@ -243,31 +239,23 @@ describe.concurrent('a rolling restart', { timeout: 60_000 }, () => {
     t.expect(explanation[0]).toMatch(reason);
   });
 
-  it(
-    'watches the first server, then all of them, and reports what it saw',
-    { tags: 'slow' },
-    async (t) => {
-      const { run } = await setUp(t);
-      const watches = new Map<number, string | undefined>();
-      const { evidence } = await run(undefined, {
-        stableMs: 1_000,
-        onProgress: ({ watch, finished }) => watch && watches.set(finished, watch.label),
-      });
-      t.expect(Object.fromEntries(watches)).toStrictEqual({ 1: '1', 3: undefined });
-      t.expect(evidence.leaderChanges).toBe(1);
-      t.expect(evidence.durationMs).toBeGreaterThan(2_000);
-    },
-  );
+  it('watches the first server, then all of them, and reports what it saw', async (t) => {
+    const { run } = await setUp(t);
+    const watches = new Map<number, string | undefined>();
+    const { evidence } = await run(undefined, {
+      stableMs: 1_000,
+      onProgress: ({ watch, finished }) => watch && watches.set(finished, watch.label),
+    });
+    t.expect(Object.fromEntries(watches)).toStrictEqual({ 1: '1', 3: undefined });
+    t.expect(evidence.leaderChanges).toBe(1);
+    t.expect(evidence.durationMs).toBeGreaterThan(2_000);
+  });
 
-  it(
-    'counts a step that was carried out, although the server does not show it',
-    { tags: 'slow' },
-    async (t) => {
-      const { run } = await setUp(t);
-      const outcome = await run(() => Promise.resolve(), { stepTimeoutMs: 300 });
-      t.expect(outcome).toMatchObject({ ending: 'stopped', finished: 0, carriedOut: 1 });
-    },
-  );
+  it('counts a step that was carried out, although the server does not show it', async (t) => {
+    const { run } = await setUp(t);
+    const outcome = await run(() => Promise.resolve(), { stepTimeoutMs: 300 });
+    t.expect(outcome).toMatchObject({ ending: 'stopped', finished: 0, carriedOut: 1 });
+  });
 
   it('waits for a person, and refuses a second rollout', async (t) => {
     const { run, restart, acted, preview } = await setUp(t);
@@ -283,7 +271,7 @@ describe.concurrent('a rolling restart', { timeout: 60_000 }, () => {
     t.expect(await first).toMatchObject({ ending: 'canceled', finished: 1 });
   });
 
-  it('says when the server of a guided step has gone down', { tags: 'slow' }, async (t) => {
+  it('says when the server of a guided step has gone down', async (t) => {
     const { ensemble, run } = await setUp(t);
     const cancel = new AbortController();
     let text: string | undefined;
@@ -299,17 +287,13 @@ describe.concurrent('a rolling restart', { timeout: 60_000 }, () => {
     await running;
   });
 
-  it(
-    'names the rest after a failed command, and restarts every server the next time',
-    { tags: 'slow' },
-    async (t) => {
-      const { run, restart, acted } = await setUp(t);
-      const outcome = await run((id) =>
-        id === 2 ? Promise.reject(new Error('Typo.')) : restart(id),
-      );
-      t.expect(outcome).toMatchObject({ ending: 'stopped', restarted: [1], rest: [2, 3] });
-      t.expect(outcome.explanation.join()).not.toContain('may still');
-      t.expect([(await run()).ending, acted]).toEqual(['done', [1, 2, 1, 2, 3]]);
-    },
-  );
+  it('names the rest after a failed command, and restarts every server the next time', async (t) => {
+    const { run, restart, acted } = await setUp(t);
+    const outcome = await run((id) =>
+      id === 2 ? Promise.reject(new Error('Typo.')) : restart(id),
+    );
+    t.expect(outcome).toMatchObject({ ending: 'stopped', restarted: [1], rest: [2, 3] });
+    t.expect(outcome.explanation.join()).not.toContain('may still');
+    t.expect([(await run()).ending, acted]).toEqual(['done', [1, 2, 1, 2, 3]]);
+  });
 });

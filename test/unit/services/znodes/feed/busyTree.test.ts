@@ -29,40 +29,36 @@ async function fill(width: number): Promise<void> {
   await own('/services/payments/a84e13b0', INSTANCE);
 }
 
-test(
-  'a departure outlasts ten minutes of short locks, and so do the names of those that stay',
-  { tags: 'slow' },
-  async () => {
-    await fill(8_000);
-    await own('/services/payments/b', INSTANCE.replace('1.11', '1.13').replace('a84e13b0', 'b'));
-    // Only the feed gets these events, since the cache's rate limit runs on the real clock.
-    const events = new Emitter<WatchEvent>();
-    const client: { onDidSeeWatch: unknown } = race.ours.client;
-    vi.spyOn(client, 'onDidSeeWatch', 'get')
-      .mockReturnValueOnce(new Emitter<WatchEvent>().event)
-      .mockReturnValue(events.event);
-    const { texts } = await watchHistory(race.ours);
-    const see = (type: WatchEvent['type'], at: string) => events.fire({ type, path: path(at) });
-    vi.useFakeTimers({ toFake: ['Date'] });
-    onTestFinished(() => void vi.useRealTimers());
-    see('deleted', '/services/payments/a84e13b0');
-    for (let order = 0; order < 12_000; order++) {
-      see('created', `/locks/${order}`);
-      see('created', `/locks/${order}/lock-0000000000`);
-      vi.advanceTimersByTime(50);
-      see('deleted', `/locks/${order}/lock-0000000000`);
-    }
+test('a departure outlasts ten minutes of short locks, and so do the names of those that stay', async () => {
+  await fill(8_000);
+  await own('/services/payments/b', INSTANCE.replace('1.11', '1.13').replace('a84e13b0', 'b'));
+  // Only the feed gets these events, since the cache's rate limit runs on the real clock.
+  const events = new Emitter<WatchEvent>();
+  const client: { onDidSeeWatch: unknown } = race.ours.client;
+  vi.spyOn(client, 'onDidSeeWatch', 'get')
+    .mockReturnValueOnce(new Emitter<WatchEvent>().event)
+    .mockReturnValue(events.event);
+  const { texts } = await watchHistory(race.ours);
+  const see = (type: WatchEvent['type'], at: string) => events.fire({ type, path: path(at) });
+  vi.useFakeTimers({ toFake: ['Date'] });
+  onTestFinished(() => void vi.useRealTimers());
+  see('deleted', '/services/payments/a84e13b0');
+  for (let order = 0; order < 12_000; order++) {
+    see('created', `/locks/${order}`);
+    see('created', `/locks/${order}/lock-0000000000`);
+    vi.advanceTimersByTime(50);
+    see('deleted', `/locks/${order}/lock-0000000000`);
+  }
 
-    see('deleted', '/services/payments/b');
-    expect(texts()).toEqual([
-      LEFT.replace('1.11', '1.13'),
-      '/locks: 12,000 short locks',
-      LEFT,
-      WATCHING,
-      SKIPPED,
-    ]);
-  },
-);
+  see('deleted', '/services/payments/b');
+  expect(texts()).toEqual([
+    LEFT.replace('1.11', '1.13'),
+    '/locks: 12,000 short locks',
+    LEFT,
+    WATCHING,
+    SKIPPED,
+  ]);
+});
 
 test('a narrower scope keeps the wider watch, and a dead leader keeps its name', async () => {
   await fill(0);

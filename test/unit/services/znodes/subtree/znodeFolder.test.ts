@@ -154,38 +154,32 @@ describe('a folder export', () => {
     'é'.repeat(125),
   ];
 
-  it(
-    'round-trips any names through a case-insensitive, normalizing disk',
-    { tags: 'slow' },
-    async () => {
-      const name = fc
-        .string({ unit: anyCharacter, minLength: 1, maxLength: 6 })
-        .filter((text) => !text.includes('/') && parsePath(`/${text}`) !== undefined);
-      const property = fc.asyncProperty(fc.array(name), async (random) => {
-        const names = sortNames([...new Set([...AWKWARD, ...random])]);
-        const children = names.flatMap((child, i) => [
-          znode(`/${child}`, String(i)),
-          ...(i % 2 ? [znode(`/${child}/child`, '')] : []),
-        ]);
-        const tree = [znode('/', 'top'), ...children];
-        await rm(at('out'), { recursive: true, force: true });
-        await writeFolder(at('out'), stream(tree));
-        const files = await readdir(at('out'));
-        const folded = files.map((file) =>
-          file.normalize('NFD').toUpperCase().replace('\u200d', ''),
-        );
-        expect(new Set(folded).size).toBe(files.length);
-        expect(files.filter((file) => /^(con|com|lpt)|[. ]$|:|~1/i.test(file))).toEqual([]);
-        expect(await readSaved(at('out'))).toEqual(tree.map(summarize));
-        for (const file of files.filter((text) => Buffer.byteLength(text.normalize('NFD')) < 256)) {
-          await rename(at(`out/${file}`), at(`out/${file.normalize('NFD')}`));
-        }
+  it('round-trips any names through a case-insensitive, normalizing disk', async () => {
+    const name = fc
+      .string({ unit: anyCharacter, minLength: 1, maxLength: 6 })
+      .filter((text) => !text.includes('/') && parsePath(`/${text}`) !== undefined);
+    const property = fc.asyncProperty(fc.array(name), async (random) => {
+      const names = sortNames([...new Set([...AWKWARD, ...random])]);
+      const children = names.flatMap((child, i) => [
+        znode(`/${child}`, String(i)),
+        ...(i % 2 ? [znode(`/${child}/child`, '')] : []),
+      ]);
+      const tree = [znode('/', 'top'), ...children];
+      await rm(at('out'), { recursive: true, force: true });
+      await writeFolder(at('out'), stream(tree));
+      const files = await readdir(at('out'));
+      const folded = files.map((file) => file.normalize('NFD').toUpperCase().replace('\u200d', ''));
+      expect(new Set(folded).size).toBe(files.length);
+      expect(files.filter((file) => /^(con|com|lpt)|[. ]$|:|~1/i.test(file))).toEqual([]);
+      expect(await readSaved(at('out'))).toEqual(tree.map(summarize));
+      for (const file of files.filter((text) => Buffer.byteLength(text.normalize('NFD')) < 256)) {
+        await rename(at(`out/${file}`), at(`out/${file.normalize('NFD')}`));
+      }
 
-        expect(await readSaved(at('out'))).toEqual(tree.map(summarize));
-      });
-      await fc.assert(property, { numRuns: effort(3, 200) });
-    },
-  );
+      expect(await readSaved(at('out'))).toEqual(tree.map(summarize));
+    });
+    await fc.assert(property, { numRuns: effort(3, 200) });
+  });
 });
 
 describe('a plain folder', () => {

@@ -195,7 +195,7 @@ describe('merge', () => {
     ['haproxy-map', 'hdr(x-key)', 'source'],
     ['nginx-consistent', '$request_uri', '$cookie_id$arg_a'],
     ['nginx-hash', '$request_uri', '$arg_a'],
-  ])('takes the hash key from the plan for %s', { tags: 'slow' }, (preset, ours, theirs) => {
+  ])('takes the hash key from the plan for %s', (preset, ours, theirs) => {
     const poolOf = (presetId: string, presetOptions = {}) => {
       const evaluated = evaluateSample('cache');
       const pool = { ...evaluated.input.pool, preset: presetId, presetOptions };

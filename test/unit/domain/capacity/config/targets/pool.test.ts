@@ -90,25 +90,21 @@ describe('pool configuration', () => {
     ['haproxy-consistent', / check$/m],
     ['nginx-consistent', /weight=\d+;/],
     ['envoy-maglev', /outlier_detection/],
-  ])(
-    'ejects failed servers of a cache, but not of a data store, with %s',
-    { tags: 'slow' },
-    (preset, ejection) => {
-      const ejecting = (['cache', 'metadata', 'queue', 'database'] as const).filter((name) => {
-        const evaluated = evaluateSample(name);
-        const input = {
-          ...evaluated.input,
-          pool: { ...evaluated.input.pool, preset, presetOptions: {} },
-        };
-        const file = generateFiles({ ...evaluated, input }).find(({ path }) =>
-          path.startsWith('pool/'),
-        );
-        expect(file).toBeDefined();
-        return ejection.test(file?.text ?? '');
-      });
-      expect(ejecting).toEqual(['cache']);
-    },
-  );
+  ])('ejects failed servers of a cache, but not of a data store, with %s', (preset, ejection) => {
+    const ejecting = (['cache', 'metadata', 'queue', 'database'] as const).filter((name) => {
+      const evaluated = evaluateSample(name);
+      const input = {
+        ...evaluated.input,
+        pool: { ...evaluated.input.pool, preset, presetOptions: {} },
+      };
+      const file = generateFiles({ ...evaluated, input }).find(({ path }) =>
+        path.startsWith('pool/'),
+      );
+      expect(file).toBeDefined();
+      return ejection.test(file?.text ?? '');
+    });
+    expect(ejecting).toEqual(['cache']);
+  });
 
   function plannedFiles(preset: string, serverAddresses: string[]) {
     const evaluated = evaluateSample('cache');
