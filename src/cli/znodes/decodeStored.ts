@@ -12,7 +12,7 @@ import { readSavedConnections } from '../shared/savedConnections';
 
 /**
  * Decodes a value with the user's decoder rules, or else by its content.
- * @returns UTF-8 text or, if the content is binary and not protobuf, its unpacked bytes
+ * @returns UTF-8 text or, if the content is binary and has no known fields, its unpacked bytes
  * @throws UserError if the value is damaged or doesn't match its rule
  */
 export async function decodeStored(

@@ -2,6 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { JAVA_INTEGER } from '../../fixtures/javaValues';
 import type { Kazoo } from '../../tools/kazoo.mjs';
 import { longIt } from '../../tools/longIt';
 import type { Proxy } from '../../tools/zookeeper/proxy.mjs';
@@ -84,6 +85,16 @@ export const documents = (scene: () => Scene) =>
       await workbench.statusItem('JSON').first().waitFor();
       await kazoo.set('/docs/app.json', '{"port": 9090}');
       await expect.poll(text).toBe('{\n  "port": 9090\n}\n');
+    });
+
+    it('shows the fields of a Java object', async () => {
+      await kazoo.create('/docs/limit', JAVA_INTEGER);
+      await open('limit');
+      await expect.poll(text).toBe('class = java.lang.Integer\nvalue = 200\n');
+      await expect.poll(lenses).toContain('Java object, read-only: 81 B');
+      await workbench.closeEditors();
+      await kazoo.delete('/docs/limit');
+      await tree.row('limit').waitFor({ state: 'detached' });
     });
 
     longIt('keeps focus in the tree on a click, but not on a double-click', async () => {

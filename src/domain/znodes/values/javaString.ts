@@ -1,6 +1,6 @@
 /**
  * One string as `ObjectOutputStream.writeObject` writes it, which is what ZkClient stores by default
- * (Java Object Serialization Specification, section 6.4). No other object is ever parsed.
+ * (Java Object Serialization Specification, section 6.4). `javaStream.ts` reads other objects.
  */
 
 import { equalBytes } from './bytes';
@@ -58,7 +58,14 @@ export function readJavaString(data: Uint8Array): string | undefined {
   const type = data[MAGIC.length];
   if (!isJavaSerialized(data) || (type !== TC_STRING && type !== TC_LONGSTRING)) return undefined;
 
-  let at = type === TC_STRING ? SHORT_HEADER : LONG_HEADER;
+  const text = decodeModifiedUtf8(data.subarray(type === TC_STRING ? SHORT_HEADER : LONG_HEADER));
+  // Writing the text again checks the length and every byte sequence at once.
+  return !/\p{Cs}/u.test(text) && equalBytes(writeJavaString(text), data) ? text : undefined;
+}
+
+/** Decodes Java's modified UTF-8, without checking that it is valid. */
+export function decodeModifiedUtf8(data: Uint8Array): string {
+  let at = 0;
   const nextBits = (): number => (data[at++] ?? 0) & 0x3f;
   let text = '';
   while (at < data.length) {
@@ -73,6 +80,5 @@ export function readJavaString(data: Uint8Array): string | undefined {
     text += String.fromCharCode(...units);
   }
 
-  // Writing the text again checks the length and every byte sequence at once.
-  return !/\p{Cs}/u.test(text) && equalBytes(writeJavaString(text), data) ? text : undefined;
+  return text;
 }

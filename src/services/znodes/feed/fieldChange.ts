@@ -106,10 +106,12 @@ function readFields(path: ZPath, data: Uint8Array): Fields | undefined {
   const isPacked = (guessLayer(data) ?? 'java-string') !== 'java-string';
   if (isPacked || data.length > MAX_REGISTRATION_BYTES) return undefined;
 
-  const { bytes, form, protobuf } = decodeForReading(path, data, [], '');
+  const { bytes, form, fields } = decodeForReading(path, data, [], '');
   const text = decodeUtf8(bytes) ?? '';
-  // Without their names, nothing tells which fields are secrets.
-  if (protobuf) return protobuf.application === undefined ? undefined : readMessageFields(text);
+  // Only an application's schema tells which fields of a binary value are secrets.
+  if (fields?.kind === 'protobuf' && fields.application !== undefined)
+    return readMessageFields(text);
+  if (fields) return undefined;
 
   const format = form === 'text' && guessLanguage(baseName(path), text);
   if (format !== 'json' && format !== 'yaml' && format !== 'properties') return undefined;

@@ -1,17 +1,28 @@
 import { decodeProtobuf } from '../../../domain/applications/decodeProtobuf';
 import type { ZPath } from '../../../domain/znodes/path';
 import { type DecodedValue, decodeValue } from '../../../domain/znodes/values/decode';
+import { listJavaFields } from '../../../domain/znodes/values/javaFields';
 import type { DecodeRule } from '../../../domain/znodes/values/rules';
 import { zlibCodecs } from '../subtree/zlibCodecs';
 
+/** The binary format whose fields a text lists. */
+export type FieldFormat =
+  | { readonly kind: 'java' }
+  /** Without an application, the fields are a guess. */
+  | {
+      readonly kind: 'protobuf';
+      readonly bytes: Uint8Array;
+      readonly application: string | undefined;
+    };
+
 interface ReadableValue extends Pick<DecodedValue, 'bytes' | 'form' | 'problem'> {
-  /** Set if the text lists the fields of this message. Without an application, they are a guess. */
-  readonly protobuf?: { readonly bytes: Uint8Array; readonly application: string | undefined };
+  /** Set if the text lists the fields of a binary value. */
+  readonly fields?: FieldFormat;
 }
 
 /**
- * Decodes a value with the given rules, or else by its content, protobuf included. With a
- * `problem`, the bytes are the stored ones.
+ * Decodes a value with the given rules, or else by its content, including Java objects and protobuf.
+ * With a `problem`, the bytes are the stored ones.
  */
 export function decodeForReading(
   path: ZPath,
@@ -22,11 +33,19 @@ export function decodeForReading(
   const { bytes, form, language, problem } = decodeValue(path, data, rules, zlibCodecs);
   if (problem) return { bytes: data, form: bytes === data ? form : 'binary', problem };
 
+  const java = language === undefined ? listJavaFields(bytes) : undefined;
+  if (java !== undefined)
+    return { bytes: Buffer.from(java), form: 'text', fields: { kind: 'java' } };
+
   const message = language === undefined && decodeProtobuf((chroot + path) as ZPath, bytes);
   // Text can parse as protobuf by accident, so it counts only if an application recognizes it.
   const isMessage = message && (form === 'binary' || message.application !== undefined);
   if (!isMessage) return { bytes, form };
 
   const { text, application } = message;
-  return { bytes: Buffer.from(text), form: 'text', protobuf: { bytes, application } };
+  return {
+    bytes: Buffer.from(text),
+    form: 'text',
+    fields: { kind: 'protobuf', bytes, application },
+  };
 }

@@ -5,13 +5,13 @@ import { UserError } from '../../../base/userError';
 import { decodeUtf8, encodeUtf8 } from '../../../domain/common/textCoding';
 import { summarizePaths } from '../../../domain/znodes/displayName';
 import { baseName, type ZPath } from '../../../domain/znodes/path';
-import { extractText } from '../../../domain/znodes/values/binary';
 import { decodeValue, type DecodedValue } from '../../../domain/znodes/values/decode';
 import {
   addPercentEncoded,
   findAsStored,
   findInValue,
 } from '../../../domain/znodes/values/escapes';
+import { extractFieldsOrText } from '../../../domain/znodes/values/javaFields';
 import type { DecodeRule } from '../../../domain/znodes/values/rules';
 import {
   compileEncodedSearch,
@@ -103,7 +103,9 @@ export async function* findZnodes(
 
 /** Reduces a binary value to its readable text. It stays read-only. */
 function toSearchable(value: DecodedValue): DecodedValue {
-  return value.form === 'text' ? value : { ...value, bytes: encodeUtf8(extractText(value.bytes)) };
+  return value.form === 'text'
+    ? value
+    : { ...value, bytes: encodeUtf8(extractFieldsOrText(value.bytes)) };
 }
 
 const TIMEOUT_MS = 1_000;

@@ -1,7 +1,7 @@
 import { formatHexDump } from '../../../domain/znodes/hex';
 import type { ZPath } from '../../../domain/znodes/path';
-import { extractText } from '../../../domain/znodes/values/binary';
 import { decodeValue } from '../../../domain/znodes/values/decode';
+import { extractFieldsOrText } from '../../../domain/znodes/values/javaFields';
 import { formatJson, isOneLineJson } from '../../../domain/znodes/values/prettyPrint';
 import type { DecodeRule } from '../../../domain/znodes/values/rules';
 import { decodeForReading } from '../../../services/znodes/results/decodeForReading';
@@ -17,10 +17,11 @@ export function toReadableValue(
   data: Uint8Array,
   rules: readonly DecodeRule[],
   chroot: string,
-): { readonly text: string } & Pick<ReturnType<typeof decodeForReading>, 'protobuf'> {
-  const { form, bytes, protobuf } = decodeForReading(path, data, rules, chroot);
+): { readonly text: string } & Pick<ReturnType<typeof decodeForReading>, 'fields'> {
+  const { form, bytes, fields } = decodeForReading(path, data, rules, chroot);
   const text = form === 'text' ? Buffer.from(bytes).toString() : formatHexDump(bytes);
-  return protobuf ? { text: `${text}\n${formatHexDump(protobuf.bytes)}`, protobuf } : { text };
+  const dump = fields?.kind === 'protobuf' ? `\n${formatHexDump(fields.bytes)}` : '';
+  return { text: text + dump, ...(fields && { fields }) };
 }
 
 /** Returns the text that *Find* searches in a binary value. */
@@ -29,7 +30,7 @@ export function toReadableText(
   data: Uint8Array,
   rules: readonly DecodeRule[],
 ): string {
-  return extractText(decodeValue(path, data, rules, zlibCodecs).bytes);
+  return extractFieldsOrText(decodeValue(path, data, rules, zlibCodecs).bytes);
 }
 
 /** Indents one-line JSON on both sides of a diff, unless that would hide the only difference. */

@@ -4,6 +4,7 @@ import { formatCounter } from '../../../domain/znodes/values/binary';
 import { decodeValue, type Coding, type DecodedValue } from '../../../domain/znodes/values/decode';
 import { compactJson, formatJson, isOneLineJson } from '../../../domain/znodes/values/prettyPrint';
 import type { DecodeRule } from '../../../domain/znodes/values/rules';
+import type { FieldFormat } from '../../../services/znodes/results/decodeForReading';
 import { zlibCodecs } from '../../../services/znodes/subtree/zlibCodecs';
 import type { Memento } from '../../shared/host/memento';
 import type { PickItem } from '../../shared/prompts/prompter';
@@ -25,15 +26,15 @@ export interface EditorContent extends Pick<DecodedValue, 'language' | 'problem'
   readonly jsonLayout?: 'oneLine' | 'formatted';
   /** A binary value as a number, if it looks like one. */
   readonly counter?: string | undefined;
-  /** Set if protobuf fields precede the hex dump. Without an application, they are a guess. */
-  readonly protobuf?: { readonly application: string | undefined };
+  /** Set if the text lists the fields of a binary value. */
+  readonly fields?: FieldFormat;
 }
 
 /** Extensions that VS Code opens in its image preview, which needs the raw bytes. */
 const IMAGE_EXTENSION = /\.(?:jpe?g?|png|bmp|gif|ico|webp|avif)$/i;
 
-/** Whether to try protobuf. Hadoop's can pass for text; it starts with the tag of field 1. */
-export function mayBeProtobuf(path: string, { form, bytes }: EditorContent): boolean {
+/** Whether to look for fields. Hadoop's protobuf can pass for text; it starts with the tag of field 1. */
+export function mayHaveFields(path: string, { form, bytes }: EditorContent): boolean {
   return form === 'hex' ? !IMAGE_EXTENSION.test(path) : bytes[0] === 0x0a;
 }
 

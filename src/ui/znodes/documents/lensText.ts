@@ -42,12 +42,13 @@ export function describeCoding(
 }
 
 /** Says how a binary value is shown. */
-export function describeBinary({ protobuf, totalBytes }: EditorContent): string {
+export function describeBinary({ fields, totalBytes }: EditorContent): string {
   const size = bytes(totalBytes);
-  if (!protobuf) return l10n.t('Binary, shown as hex: {0}', size);
-  return protobuf.application === undefined
+  if (!fields) return l10n.t('Binary, shown as hex: {0}', size);
+  if (fields.kind === 'java') return l10n.t('Java object, read-only: {0}', size);
+  return fields.application === undefined
     ? l10n.t('Looks like protobuf, shown by field number: {0}', size)
-    : l10n.t('{0} protobuf, read-only: {1}', protobuf.application, size);
+    : l10n.t('{0} protobuf, read-only: {1}', fields.application, size);
 }
 
 /** Explains why a document is read-only, unless another CodeLens already does. */

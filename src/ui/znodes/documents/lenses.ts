@@ -106,10 +106,11 @@ function buildLenses(
   }
 
   if (shown.form === 'hex') {
+    const { fields } = shown;
     lenses.push({ title: describeBinary(shown) });
     const znode = parseZnodeUri(uri);
     if (shown.counter) lenses.push({ title: shown.counter });
-    else if (znode) {
+    else if (znode && fields?.kind !== 'java') {
       lenses.push({
         title: l10n.t('Show Text'),
         command: 'vscode.open',
@@ -117,7 +118,8 @@ function buildLenses(
       });
     }
 
-    if (!shown.problem && shown.protobuf?.application === undefined) {
+    const isKnown = fields?.kind === 'java' || fields?.application !== undefined;
+    if (!shown.problem && !isKnown) {
       const command = Commands.znodeChooseEncoding;
       lenses.push({ title: l10n.t('Choose Encoding…'), command, arguments: [uri] });
     }

@@ -8,6 +8,7 @@ import type {
 } from '../../../../src/services/assistant/tool';
 import type { ToolName } from '../../../../src/services/assistant/toolNames';
 import { TOOLS } from '../../../../src/services/assistant/tools';
+import { JAVA_INTEGER } from '../../../fixtures/javaValues';
 import { bytes, path } from '../../../integration/engineSupport';
 import { useSandbox } from '../znodes/changes/sandbox';
 
@@ -74,6 +75,17 @@ describe('credentials in names', () => {
       matches: [{ path: `/${plain}` }, { path: '/dubbo://10.0.0.5:20880/Pay?token=•••', text: '' }],
     });
   });
+});
+
+it('shows the fields of a Java object only at a level that allows its value', async () => {
+  await race.theirs.create(path('/limit'), JAVA_INTEGER, LOCAL_ONLY);
+  const callBoth = (level: Level) =>
+    Promise.all([
+      call('zookeeper_read_znode', { path: '/limit' }, level),
+      call('zookeeper_find_znodes', { path: '/limit', text: '200' }, level),
+    ]);
+  for (const text of await callBoth('protected')) expect(text).toContain('value = 200');
+  for (const text of await callBoth('values')) expect(text).not.toContain('value = 200');
 });
 
 it('makes invisible characters visible to the model, without changing the data', async () => {

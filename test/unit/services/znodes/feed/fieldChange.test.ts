@@ -6,6 +6,7 @@ import {
   indentJsonForDiff,
   toReadableValue,
 } from '../../../../../src/ui/shared/znodes/readableValue';
+import { JAVA_INTEGER } from '../../../../fixtures/javaValues';
 import { treeAt } from '../../../domain/applications/hadoopTrees';
 
 /** Describes a write that changes each `@` in a value from 100 to 250. */
@@ -86,4 +87,10 @@ it.each([
 it('indents the JSON of a diff, unless only the spacing differs', () => {
   expect(indentJsonForDiff('{"a":1}', '')).toEqual(['{\n  "a": 1\n}\n', '']);
   expect(indentJsonForDiff('{"a":1}', '{"a": 1}')).toEqual(['{"a":1}', '{"a": 1}']);
+});
+
+it('keeps the fields of a Java object out of a row, since any of them may be a secret', () => {
+  const after = Buffer.concat([JAVA_INTEGER.subarray(0, -1), Buffer.of(7)]);
+  expect(describeFieldChange('/app/limit', JAVA_INTEGER, after)).toBeUndefined();
+  expect(toReadableValue('/app/limit' as ZPath, after, [], '').text).toContain('value = 7');
 });

@@ -4,8 +4,8 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { ZPath } from '../../../../../src/domain/znodes/path';
 import { formatProtobuf } from '../../../../../src/domain/znodes/values/protobuf';
-import { mayBeProtobuf, renderData } from '../../../../../src/ui/znodes/documents/content';
-import { addProtobufFields } from '../../../../../src/ui/znodes/documents/protobufContent';
+import { mayHaveFields, renderData } from '../../../../../src/ui/znodes/documents/content';
+import { addFields } from '../../../../../src/ui/znodes/documents/fieldContent';
 
 /** Encodes the values as fields 1, 2 and so on. */
 function message(...values: readonly (string | number | bigint | Uint8Array)[]): Uint8Array {
@@ -26,9 +26,9 @@ const hbase = (bytes: Uint8Array): Uint8Array =>
 function show(path: string, data: Uint8Array, chroot = '') {
   const plain = renderData(path, data, Infinity, []);
   const location = { chroot, path: path as ZPath };
-  const content = mayBeProtobuf(path, plain) ? addProtobufFields(plain, location, data, []) : plain;
+  const content = mayHaveFields(path, plain) ? addFields(plain, location, data, []) : plain;
   const [fields = '', dump] = new TextDecoder().decode(content.bytes).split('\n\n');
-  return { ...content, fields: fields.replace(/\s+/g, ' '), dump };
+  return { ...content, format: content.fields, fields: fields.replace(/\s+/g, ' '), dump };
 }
 
 it.each([
@@ -86,7 +86,7 @@ it.each([
   ['unclosed groups', Buffer.alloc(10_000, 0x1b).fill(0, 9_999)],
   ['an oversized message', message(Buffer.alloc(70_000))],
 ])('leaves %s as hex', (_, data) => {
-  expect(show('/hbase/master', data).protobuf).toBeUndefined();
+  expect(show('/hbase/master', data).format).toBeUndefined();
 });
 
 it('stops at a depth limit and escapes deceptive text', () => {
