@@ -15,7 +15,7 @@ import { LIVE_SOLR_HOSTS, SOLR, SOLR_SHARDS, solrNodeName } from './data/solr';
 export interface SimulatedApplication {
   /** Roles in a group are instances of the same application. A few of them always stay active. */
   readonly group: string;
-  /** Whether it never leaves, because its application would then look broken. */
+  /** Whether it never leaves, because its application would look broken, or a lesson would change. */
   readonly isPermanent?: boolean;
   readonly register: (client: SampleClient, random: Random) => Promise<void>;
 }
@@ -32,13 +32,15 @@ async function add(
 
 /**
  * These addresses make an instructive ring: one provider has too much, one has too little, and
- * Dubbo's consistent hashing ignores the higher weight of the last.
+ * Dubbo's consistent hashing ignores the higher weight of the last. They stay, so that the ring's
+ * answer doesn't change while the user follows its lesson.
  */
 const providers = [35, 36, 37, 38, 39, 40].map((last): SimulatedApplication => {
   const host = `10.0.0.${String(last)}`;
   const name = providerName({ host, weight: last === 40 ? 200 : 100 });
   return {
     group: 'dubbo',
+    isPermanent: true,
     register: (client) => add(client, ORDER_PROVIDERS, name, host, 'ephemeral'),
   };
 });

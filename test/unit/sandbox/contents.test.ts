@@ -1,4 +1,6 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { syncBuiltinESMExports } from 'node:module';
+import timers from 'node:timers/promises';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { OPEN_ACL } from '../../../src/domain/znodes/acl';
 import type { ZPath } from '../../../src/domain/znodes/path';
 import { ContentLoader } from '../../../src/sandbox/contents';
@@ -83,6 +85,22 @@ describe('sandbox contents', () => {
     const before = await owners(INVENTORY);
     await expect.poll(() => owners(INVENTORY)).not.toEqual(before);
     expect(await owners(INVENTORY)).toHaveLength(before.length);
+  });
+
+  it('keeps the providers of the demo’s ring while everything else changes', async () => {
+    const sleep = timers.setTimeout;
+    const turn = vi.spyOn(timers, 'setTimeout');
+    turn.mockImplementation((_, value, options) => sleep(0, value, options));
+    syncBuiltinESMExports();
+    onTestFinished(() => {
+      turn.mockRestore();
+      syncBuiltinESMExports();
+    });
+
+    await contents.fill('churn');
+    const before = await owners(ORDER_PROVIDERS);
+    await expect.poll(() => turn.mock.calls.length).toBeGreaterThan(300);
+    expect(await owners(ORDER_PROVIDERS)).toEqual(before);
   });
 
   it('rejects requests from a closed session', async () => {
