@@ -70,7 +70,7 @@ export function ChartSection({ hasPrometheus, history }: ChartSectionProps) {
         <ActionButton message={{ type: 'help' }}>{l10n.t('About These Numbers')}</ActionButton>
       </div>
       {span > 60 && (
-        <p class="note" role="status">
+        <p class="note" data-spoken>
           {reply?.note ?? l10n.t('Reading the history from Prometheus…')}
         </p>
       )}

@@ -26,7 +26,7 @@ export function Limits() {
   return (
     <Disclosure id="limits" title={l10n.t('Limits and plan')} hint={hint}>
       {problem !== undefined && (
-        <p role="status">
+        <p data-spoken>
           {problem}{' '}
           <ActionButton
             look="link"

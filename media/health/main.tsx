@@ -22,6 +22,7 @@ import type {
 import { Colors } from '../shared/colors';
 import { Bar, Disclosure, Header, Sparkline, Tile, Tiles, ToneSymbol } from '../shared/components';
 import { connectHost, openSections } from '../shared/host';
+import { speakAnswers } from '../shared/speech';
 import { onThemeChange } from '../shared/theme';
 import { Busiest, LoadBalance } from './balance';
 import { findChartsWithData } from './charts/series';
@@ -165,6 +166,7 @@ listen((received) => {
 });
 onThemeChange(show);
 window.addEventListener('focus', reportWatching);
+speakAnswers();
 post({ type: 'ready' });
 
 /** The verdict, the page's main action and the headline numbers. */
@@ -181,6 +183,7 @@ function Overview() {
       <Header
         tone={isPartial ? 'info' : tone}
         title={title}
+        isPending={status.isChecking}
         detail={[...advice, ...facts].join(' · ')}
       >
         {status.needsAddresses && (

@@ -160,7 +160,7 @@ function Phase({ phase, hasEnded }: RolloutRow & { readonly hasEnded: boolean })
 function Instruction({ title, preparation, lines, command }: RolloutInstruction) {
   return (
     <div class="restart" data-tone="info">
-      <h2 aria-live="polite">{title}</h2>
+      <h2 data-spoken>{title}</h2>
       {preparation.length > 0 && <p>{sentences(preparation)}</p>}
       {lines && (
         <p>

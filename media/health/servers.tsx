@@ -79,7 +79,7 @@ function Sessions({ sessions }: Props) {
           onInput={({ currentTarget }) => request(currentTarget.value, false)}
         />
         <Button onClick={() => request(filter, true)}>{l10n.t('Refresh')}</Button>
-        <span class="note" role="status">
+        <span class="note" data-spoken>
           {sessions && sessions !== outdated ? sessions.summary : l10n.t('Loading…')}
         </span>
       </div>

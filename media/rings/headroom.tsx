@@ -24,6 +24,7 @@ export function HeadroomSection() {
   const obstacles = [obstacle, findPageObstacle(ring, placement)];
   if (obstacles.every((it) => it?.isApplicable === false)) return null;
 
+  const title = l10n.t('Are these servers enough?');
   const preview = (whatIf: WhatIf): void => {
     ring.post({ type: 'whatIf', whatIf });
     // The button may be about to disappear, and the keyboard focus would go with it.
@@ -31,12 +32,8 @@ export function HeadroomSection() {
   };
 
   return (
-    <Disclosure
-      id="headroom"
-      title={l10n.t('Are these servers enough?')}
-      startsOpen={startsOpen.current}
-    >
-      <div ref={content} tabIndex={-1}>
+    <Disclosure id="headroom" title={title} startsOpen={startsOpen.current}>
+      <div ref={content} tabIndex={-1} role="group" aria-label={title}>
         {obstacle ? <p>{obstacle.text}</p> : <RatesAndAnswer preview={preview} />}
       </div>
     </Disclosure>
@@ -70,11 +67,11 @@ function RatesAndAnswer({ preview }: PreviewProps) {
 
   return (
     <>
-      <div class="rates">
+      <div class="rates" data-pending={!requests.isSaved || !capacity.isSaved}>
         {requests.field}
         {capacity.field}
       </div>
-      <div ref={answer} class="headroom" role="status" aria-busy={isAsked && !isCurrent}>
+      <div ref={answer} class="headroom" aria-busy={isAsked && !isCurrent}>
         {isAsked && <Answer isCurrent={isCurrent} preview={preview} />}
       </div>
     </>
@@ -84,7 +81,8 @@ function RatesAndAnswer({ preview }: PreviewProps) {
 function Answer({ isCurrent, preview }: PreviewProps & { readonly isCurrent: boolean }) {
   const { whatIf } = useRing().snapshot.settings;
   const { verdict, unknown } = useVerdict();
-  if (!verdict) return <p>{unknown ? describeUnknownHeadroom(unknown) : l10n.t('Calculating…')}</p>;
+  if (unknown) return <p data-spoken>{describeUnknownHeadroom(unknown)}</p>;
+  if (!verdict) return <p>{l10n.t('Calculating…')}</p>;
 
   const { busiest, worstFailure, remedy, mayCrowd, text } = verdict;
   const symbol = (utilization: number) => {

@@ -100,7 +100,7 @@ export function KeyTable({ summary }: { readonly summary: KeySummary }) {
           />
         )}
       </div>
-      <p class="note" role="status">
+      <p class="note" data-spoken={text !== '' || movedOnly}>
         {matching === summary.total ? all : `${all} · ${some}`}
       </p>
       <VirtualTable

@@ -53,21 +53,18 @@ export function useSuggestedSetting(): BalanceFix | undefined {
 /** A setting with its effect and its cost. */
 export function SuggestedSetting({ fix }: { readonly fix: BalanceFix | undefined }) {
   const { post } = useRing();
+  if (!fix) return null;
   return (
-    <div role="status">
-      {fix && (
-        <p class="fix">
-          <TextWithCode text={describeBalanceFix(fix)} />{' '}
-          <Button
-            id="preview-fix"
-            class="link"
-            onClick={() => post({ type: 'whatIf', whatIf: fix.whatIf })}
-          >
-            {l10n.t('Preview')}
-          </Button>
-        </p>
-      )}
-    </div>
+    <p class="fix">
+      <TextWithCode text={describeBalanceFix(fix)} />{' '}
+      <Button
+        id="preview-fix"
+        class="link"
+        onClick={() => post({ type: 'whatIf', whatIf: fix.whatIf })}
+      >
+        {l10n.t('Preview')}
+      </Button>
+    </p>
   );
 }
 

@@ -26,7 +26,7 @@ const hasFailed = ({ settings: { whatIf }, after, change }: RingSnapshot): boole
   !!after && !change?.isDrawn && [whatIf.drained, whatIf.lostZones].some((list) => !!list?.length);
 
 /** Whether keys were asked for, but the host hasn't read them yet. */
-const awaitsKeys = ({ snapshot, keyList }: ShownRing): boolean =>
+export const awaitsKeys = ({ snapshot, keyList }: ShownRing): boolean =>
   !snapshot.policy && !!(snapshot.settings.keys ?? snapshot.pickedKeys) && !keyList?.label;
 
 /** Applies `findObstacle` to one of the page's placements: by default, the one after the change. */
@@ -82,9 +82,11 @@ export interface VerdictState {
   readonly unknown?: UnknownHeadroom | undefined;
   /** Whether the answer is for the current rates, servers and keys. */
   readonly isCurrent: boolean;
+  /** Whether an answer is on its way. */
+  readonly isPending: boolean;
 }
 
-export const VerdictContext = createContext<VerdictState>({ isCurrent: false });
+export const VerdictContext = createContext<VerdictState>({ isCurrent: false, isPending: false });
 
 export const useVerdict = (): VerdictState => useContext(VerdictContext);
 
@@ -111,13 +113,12 @@ export function useComputedVerdict(): VerdictState {
     return assessHeadroom({ rates, ...scenario }, (answer) => setLast({ answer, inputs }));
   }, inputs);
 
-  if (!rates || !last) return { isCurrent: false };
+  if (!rates || !last) return { isCurrent: false, isPending: !!rates };
 
   const { answer } = last;
   const isCurrent = inputs.every((input, i) => input === last.inputs[i]);
-  return 'reason' in answer
-    ? { unknown: answer, isCurrent }
-    : { verdict: toVerdict(answer, ring), isCurrent };
+  const result = 'reason' in answer ? { unknown: answer } : { verdict: toVerdict(answer, ring) };
+  return { ...result, isCurrent, isPending: !isCurrent };
 }
 
 function toVerdict(answer: RingHeadroom, { snapshot, distribution }: RingPageState): RingVerdict {

@@ -42,15 +42,19 @@ interface HeaderProps extends Parent {
   readonly title: ComponentChildren;
   /** One line that backs the title. A page's caveats go here, once. */
   readonly detail?: ComponentChildren;
+  /** Whether the answer is still being computed. Screen readers wait for the final one. */
+  readonly isPending?: boolean | undefined;
 }
 
 /** The answer to the page's question. Its children are the page's actions. */
-export function Header({ tone, title, detail, children }: HeaderProps) {
+export function Header({ tone, title, detail, isPending, children }: HeaderProps) {
   return (
     <header class="verdict" data-tone={tone}>
       {tone && <ToneSymbol tone={tone} />}
       <div class="summary">
-        <h1 aria-live="polite">{title}</h1>
+        <h1 data-spoken data-pending={isPending}>
+          {title}
+        </h1>
         <p class="note">{detail}</p>
       </div>
       <div class="controls">{children}</div>

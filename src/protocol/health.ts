@@ -65,6 +65,8 @@ export interface HealthStatus {
   readonly tone: Tone;
   /** The verdict: `prod: Nothing is listening at zk1:2181`. */
   readonly title: string;
+  /** Whether the title only stands in for a verdict that is on its way. */
+  readonly isChecking?: boolean;
   /** The one step that follows it. Reading the logs is a button. */
   readonly nextStep: RemedyStep | undefined;
   /** Whether a voter is unchecked. The page then has no figures for the whole ensemble. */

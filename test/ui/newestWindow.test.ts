@@ -11,6 +11,7 @@ import { rings } from './rings/ring';
 import { ringControls } from './rings/ringControls';
 import { ringHeadroom } from './rings/ringHeadroom';
 import { ringKeys } from './rings/ringKeys';
+import { ringSpeech } from './rings/ringSpeech';
 import { cleanUpAfterFailures } from './support/failures';
 import { connect, local, openScene, type Scene } from './support/scene';
 import { terminal } from './terminal';
@@ -75,6 +76,7 @@ describe('the development build on the newest VS Code', () => {
   rings(() => scene);
   ringKeys(() => scene);
   ringHeadroom(() => scene);
+  ringSpeech(() => scene);
   slowSaves(
     () => scene,
     () => link,

@@ -4,6 +4,7 @@ import * as l10n from '../../../src/base/l10n';
 import type { FindForm, FindQuery, FromFindPage, ToFindPage } from '../../../src/protocol/find';
 import { Button, ProgressBar } from '../../shared/components';
 import { connectHost } from '../../shared/host';
+import { speakAnswers } from '../../shared/speech';
 import '../../shared/page.css';
 import './find.css';
 
@@ -144,7 +145,7 @@ const Find = () => (
       <Button onClick={() => (status?.isRunning ? host.post({ type: 'stop' }) : search())}>
         {status?.isRunning ? l10n.t('Stop') : l10n.t('Find')}
       </Button>
-      <p role="status">{status?.text}</p>
+      <p data-spoken={!status?.isRunning}>{status?.text}</p>
       {status?.canDelete && isCurrent() && (
         <Button class="secondary delete" onClick={() => host.post({ type: 'delete' })}>
           {l10n.t('Delete Znodes…')}
@@ -166,5 +167,6 @@ host.listen((message) => {
   field?.focus();
   field?.select();
 });
+speakAnswers();
 update();
 postReplacement('ready');

@@ -6,6 +6,7 @@ import { displayName } from '../../../src/domain/znodes/displayName';
 import type { FromSizesPage, SizeNode, ToSizesPage } from '../../../src/protocol/sizes';
 import { Bar, Button, Header, ProgressBar, Table, type TableColumn } from '../../shared/components';
 import { connectHost } from '../../shared/host';
+import { speakAnswers } from '../../shared/speech';
 import { findTrail } from './trail';
 import '../../shared/page.css';
 import './sizes.css';
@@ -51,7 +52,7 @@ function SizesPage({ message }: { readonly message: ToSizesPage }) {
   const parent = trail.at(-1) ?? top;
   return (
     <>
-      <Header title={title} detail={<span role="status">{text}</span>}>
+      <Header title={title} detail={<span data-spoken>{text}</span>} isPending={isRunning}>
         <Button onClick={() => host.post({ type: isRunning ? 'stop' : 'remeasure' })}>
           {isRunning ? l10n.t('Stop') : l10n.t('Measure Again')}
         </Button>
@@ -151,4 +152,5 @@ host.listen((message) => {
   shown = message;
   update();
 });
+speakAnswers();
 host.post({ type: 'ready' });

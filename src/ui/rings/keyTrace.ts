@@ -47,7 +47,7 @@ export function computeKeyTrace(
   const key = input.typed.slice(0, MAX_KEY_LENGTH);
   const typed = result && key !== '' ? traceKey(key, input, result) : undefined;
   const example = result && key === '' ? traceExample(input, result) : undefined;
-  return { type: 'keys', version, typed, example };
+  return { type: 'keys', version, text: input.typed, typed, example };
 }
 
 /** Traces a key that the headline is about or, if none is found, any key. */

@@ -55,6 +55,7 @@ export const PROGRAMS = {
       'configEscaping.test: reaches Java',
       'escapedValues.test: java.util',
       'javaValues.test',
+      'javaObjects.test',
       'configSlips.test',
     ],
   },
@@ -77,6 +78,7 @@ export const PROGRAMS = {
     usedBy: [
       'certificates.long.test',
       'polling.long.test',
+      'javaObjects.test',
       'releasedWatches.test: on release',
       'aliases.long.test',
       'members.long.test',
@@ -355,6 +357,11 @@ export const PROGRAMS = {
     usedBy: ['pools.bench', 'bulk.bench: leaves room'],
   },
   tcpdump: { find: onPath('tcpdump'), debian: 'tcpdump', usedBy: ['load.bench: tcpdump'] },
+  'Inter and JetBrains Mono': {
+    find: inShell('fc-list Inter | grep -q . && fc-list "JetBrains Mono" | grep -q .'),
+    debian: 'fontconfig fonts-inter fonts-jetbrains-mono',
+    usedBy: ['pictures/pictures.test'],
+  },
   WebP: { find: onPath('img2webp'), debian: 'webp', usedBy: ['pictures/pictures.test'] },
 };
 

@@ -99,6 +99,16 @@ export const diagnosis = (scene: () => Scene) =>
       await expect.poll(() => badge('Sandbox')).toBe('!');
       // The sandbox opens on the inventory, and expanding that would undo an earlier collapse.
       await tree.rowByPath('Sandbox', 'services', 'inventory', 'inventory-1');
+      const nameOf = async (row: Promise<Locator> | Locator) =>
+        (await row).getAttribute('aria-label');
+      await expect
+        .poll(() => nameOf(tree.rowByPath('Sandbox', 'solr')))
+        .toBe('solr, SolrCloud · 2 of 3 nodes live, No Solr leader for products/shard2');
+      await expect.poll(() => nameOf(tree.row('inventory-1'))).toBe('inventory-1, 10.0.3.1:8080');
+      const instances = tree.root.locator('.monaco-list-row:has(.codicon-pulse)');
+      await expect
+        .poll(() => nameOf(instances.first()))
+        .toMatch(/^inventory-\d, 10\.0\.3\.\d:8080, ephemeral$/);
       // Its members come and go, which would move the rows below from under the pointer.
       await tree.collapse('Sandbox', 'services');
       const color = (row: Locator) =>

@@ -7,6 +7,7 @@ import { accessibilityProblems, COLOR_RULES } from '../support/accessibility';
 import { checkLayout, measureFirstScreen } from '../support/layout';
 import type { Scene } from '../support/scene';
 import { unfold } from '../support/sections';
+import { recordSpeech } from '../support/speech';
 import { normalizeText } from '../support/text';
 import { OTHER_THEMES } from '../support/themes';
 import type { Workbench } from '../support/workbench';
@@ -51,7 +52,12 @@ export const healthPage = (scene: () => HealthScene) =>
 
     it('opens with one click on a connection, and leads with the verdict', async () => {
       await workbench.inlineAction(workbench.row('Local'), 'Show Health');
+      await page().locator('h1').waitFor();
+      const listSpoken = await recordSpeech(page());
       await expect.poll(() => text('h1')).toMatch(/^Local: ZooKeeper is working\./);
+      await expect
+        .poll(listSpoken)
+        .toEqual([expect.stringMatching(/^Local: ZooKeeper is working\./)]);
       await expect
         .poll(() => text('[data-tile="quorum"]'))
         .toBe('Quorum 3 of 3 survives 1 failure ✓✓✓');

@@ -117,7 +117,7 @@ export const limits = (scene: () => Scene) =>
     longIt('charts a month', async () => {
       await unfold(workbench, 'charts');
       await page().getByRole('combobox', { name: 'Time range' }).selectOption({ label: '30 days' });
-      await expect.poll(() => text('.charts [role="status"]')).toContain('the peak of every 2 h');
+      await expect.poll(() => text('.charts [data-spoken]')).toContain('the peak of every 2 h');
       await page().locator('[data-chart="znodes"]').scrollIntoViewIfNeeded();
       await expect.poll(() => text('[data-chart="znodes"] .values')).toMatch(/^5\d\d$/);
     });
@@ -128,7 +128,7 @@ export const limits = (scene: () => Scene) =>
       await workbench.inlineAction(workbench.row(NAME), 'Show Health');
       await unfold(workbench, 'limits');
       await expect
-        .poll(() => text('[data-section="limits"] [role="status"]'))
+        .poll(() => text('[data-section="limits"] [data-spoken]'))
         .toMatch(/cannot be reached.* Try Again$/);
       await expect.poll(() => text('[data-limit="heap"]')).toContain('estimated');
       await expect.poll(() => text('[data-tile="clients"]')).toMatch(/\d/);

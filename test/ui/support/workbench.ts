@@ -141,7 +141,14 @@ export class Workbench {
 
   /** Returns the visible webview's content frame, which may still be loading. */
   webview(): FrameLocator {
-    return this.page.frameLocator('iframe.webview:visible').frameLocator('#active-frame');
+    const frame = this.page.frameLocator('iframe.webview:visible').frameLocator('#active-frame');
+    // A page repeats its answer for screen readers, in a hidden region.
+    const getByText: FrameLocator['getByText'] = (...args) =>
+      frame
+        .locator(':root')
+        .getByText(...args)
+        .and(frame.locator(':not(.speech > p)'));
+    return Object.assign(frame, { getByText });
   }
 
   /** Finds an editor tab by its exact document name or webview title. */

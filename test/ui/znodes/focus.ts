@@ -401,7 +401,7 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
         name: 'delete of matches',
         start: async () => {
           const form = await search();
-          await form.getByText('1 result.').waitFor();
+          await form.locator('main').getByText('1 result.').waitFor();
           // The form remembers an earlier test's replacement, which would hide the button.
           await form.getByRole('textbox', { name: 'Replace' }).fill('');
           await hold();

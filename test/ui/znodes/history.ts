@@ -88,6 +88,12 @@ export const history = (scene: () => Scene) =>
           expect.stringMatching(`^${WHEN} /shop/timeout: 30 → 45 $`),
           expect.stringMatching(/^Watching \/shop\/timeout;/),
         ]);
+      expect(await row('by you').getAttribute('aria-label')).toMatch(/timeout: 45 → 60, by you$/);
+      const colorOf = (part: string) =>
+        row('by you')
+          .locator(part)
+          .evaluate((element) => getComputedStyle(element).color);
+      expect(await colorOf('.codicon-diff-modified')).not.toBe(await colorOf('.label-name'));
       await row('by you').click();
       await expectDiff('45', '60');
       await row('30 → 45').click();

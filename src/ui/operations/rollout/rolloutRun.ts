@@ -275,7 +275,9 @@ export class RolloutRun implements ShownRollout {
     if (this.abort.signal.aborted || text === this.published) return;
     this.published = text;
     const icon = view.instruction ? 'checklist' : 'sync~spin';
-    this.statusItem.text = `$(${icon}) ${plainText(view.instruction?.title ?? view.title)}`;
+    const label = view.instruction?.title ?? view.title;
+    this.statusItem.text = `$(${icon}) ${plainText(label)}`;
+    this.statusItem.accessibilityInformation = { label };
     this.services.rollouts.set(this.job.connectionId, this);
   }
 }

@@ -229,9 +229,10 @@ export function findChosenRow<T>(
 
 /** Converts an item for a quick pick, which shows its texts literally. */
 export function toRow<T>(item: PickItem<T>): QuickPickRow<T> {
-  const label = plainText(item.label);
   return {
-    label: item.icon ? `$(${item.icon}) ${label}` : label,
+    label: plainText(item.label),
+    // A screen reader would speak the ID of an icon in the label.
+    ...(item.icon && { iconPath: new vscode.ThemeIcon(item.icon) }),
     ...(item.description !== undefined && { description: plainText(item.description) }),
     ...(item.detail !== undefined && { detail: plainText(item.detail) }),
     ...(item.alwaysShow && { alwaysShow: true }),

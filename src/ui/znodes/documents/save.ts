@@ -188,7 +188,7 @@ function askAboutConflict(
     message: reason,
     detail: [
       l10n.t(
-        'Compare shows the server’s lines in red. Copy the ones to keep: saving drops the rest.',
+        'Compare shows the server’s lines as removed. Copy the ones to keep: saving drops the rest.',
       ),
       l10n.t('Connection: {0}. Nothing has been written yet.', nameOf(session.id)),
     ].join('\n\n'),

@@ -109,6 +109,6 @@ export class SaveConfirmations {
 function explainQuestion(doubt: SaveDoubt | undefined): string {
   if (doubt === undefined) return l10n.t('Saving again from its tab won’t ask.');
   return doubt === 'conflict'
-    ? l10n.t('This drops the server’s lines in red.')
+    ? l10n.t('This drops the server’s lines that are shown as removed.')
     : l10n.t('Tasks, debugging and Replace in Files also save.');
 }

@@ -11,17 +11,14 @@ import type { WriteEntry } from '../../../zk/api/writer';
 import { registerCommands } from '../../shared/host/commands';
 import { Commands, DROP_COMMAND } from '../../shared/host/contributions';
 import { showValues } from '../../shared/host/settings';
+import { showStatusMessage } from '../../shared/host/statusMessage';
 import type { Services } from '../../shared/services';
-import { plainText } from '../../shared/text/plainText';
 import { describeTime } from '../../shared/text/relativeTime';
 import { getActiveEditorZnode } from '../../shared/znodes/uri';
 import type { ZnodeLocation } from '../../shared/znodes/znodeLocation';
 import { RESTORED } from '../../shared/znodes/znodeSelection';
 import type { CopyCommand } from './copy';
 import type { DataSources } from './creation';
-
-/** How long the status bar explains what a paste will do. */
-const HINT_MS = 8_000;
 
 /** The commands that create, delete, copy and move znodes, edit ACLs and quotas, and undo changes. */
 export function registerEdit(services: Services): Disposable {
@@ -70,7 +67,7 @@ export function registerEdit(services: Services): Disposable {
   const putOnClipboard = async (command: CopyCommand, args: unknown[]): Promise<void> => {
     const selected = await selection.resolveAll(args);
     const hint = await (await clipboard.get()).put(command, selected);
-    vscode.window.setStatusBarMessage(plainText(hint), HINT_MS);
+    showStatusMessage(hint);
   };
 
   const commands = registerCommands(log, {

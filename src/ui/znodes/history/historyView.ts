@@ -6,6 +6,7 @@ import { UserError } from '../../../base/userError';
 import { setContext } from '../../shared/host/commands';
 import { Commands, ContextKeys, Views } from '../../shared/host/contributions';
 import { showWorkbenchView } from '../../shared/host/focus';
+import { nameRow } from '../../shared/host/rowName';
 import { TreeRefresher } from '../../shared/host/treeRefresher';
 import { getClickedItem } from '../../shared/znodes/clickedItem';
 import { childrenOf, type HistoryRow } from './historyRows';
@@ -142,14 +143,23 @@ export class HistoryView<S>
     } else if (this.content) {
       const { icon, ...text } = describeRow(row, this.content.context);
       Object.assign(item, text);
-      item.iconPath = new vscode.ThemeIcon(icon);
+      const color = ICON_COLORS[icon];
+      item.iconPath = new vscode.ThemeIcon(icon, color ? new vscode.ThemeColor(color) : undefined);
       item.collapsibleState = childrenOf(row).length > 0 ? Collapsed : None;
       item.contextValue = contextValueOf(row);
     }
 
-    return item;
+    return nameRow(item);
   }
 }
+
+/** The colors that the tree uses. The icons' shapes say the same. */
+const ICON_COLORS: Readonly<Record<string, string>> = {
+  'diff-added': 'zookeeperWorkbench.createdForeground',
+  'diff-modified': 'zookeeperWorkbench.changedForeground',
+  'diff-removed': 'list.errorForeground',
+  key: 'charts.yellow',
+};
 
 function contextValueOf(row: HistoryRow): string {
   if (row.kind === 'seen') {

@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import * as l10n from '../../../base/l10n';
 import { formatCount } from '../../../domain/common/numbers';
+import type { Mark } from '../../../domain/findings/marks';
 import { contextValue } from '../../../domain/znodes/contextValue';
 import { displayName } from '../../../domain/znodes/displayName';
 import type { ConnectionState } from '../../../zk/api/client';
@@ -9,6 +10,7 @@ import { chrootOf } from '../../../zk/api/connectString';
 import { describeFailure } from '../../../zk/api/failureText';
 import type { Session } from '../../../zk/sessions';
 import { Commands } from '../../shared/host/contributions';
+import { nameRow } from '../../shared/host/rowName';
 import { describeTime } from '../../shared/text/relativeTime';
 import { describeState, describeStateBriefly } from '../../shared/text/stateText';
 import { getConnectionColor } from '../../shared/znodes/connectionColor';
@@ -32,6 +34,7 @@ export function renderConnection(
   node: ConnectionNode,
   session: Session | undefined,
   branch: BranchState,
+  mark: Mark | undefined,
 ): vscode.TreeItem {
   const { profile } = node;
   const { None, Collapsed } = vscode.TreeItemCollapsibleState;
@@ -43,10 +46,8 @@ export function renderConnection(
   const isPast = profile.origin === 'dataFolder' && state?.kind === 'connected';
   const chroot = displayName(chrootOf(profile.connectString));
   // The icon says that it is connected, and those words would push the address out of view.
-  const status =
-    state?.kind === 'connected' && !state.readOnly
-      ? state.server + chroot
-      : describeState(state, chroot);
+  const isConnected = state?.kind === 'connected' && !state.readOnly;
+  const status = isConnected ? state.server + chroot : describeState(state, chroot);
   // A sandbox's address only matters to other programs, so it is left to the tooltip.
   const texts = [
     ...(isPast ? [] : [isSandbox && state ? describeStateBriefly(state) : status]),
@@ -86,7 +87,11 @@ export function renderConnection(
     writable: isBrowsable && session.writer.refusal === undefined,
   });
   if (!session) item.command = { command: Commands.treeOpenItem, title: l10n.t('Connect') };
-  return item;
+  const [finding] = mark?.findings ?? [];
+  return nameRow(item, [
+    ...(isConnected && !isSandbox && !isPast ? [l10n.t('connected')] : []),
+    ...(finding ? [finding.title] : []),
+  ]);
 }
 
 /** Builds a plain-text tooltip with the details that don't fit in the tree item. */

@@ -10,6 +10,8 @@ export interface RowFacts {
   readonly stat: ZnodeStat | undefined;
   /** The id of our own session, used to recognize the ephemeral znodes that we own. */
   readonly sessionId: bigint | undefined;
+  /** Whether the server denies its stat, which hides its child count. */
+  readonly isDenied?: boolean;
   readonly mark: Mark | undefined;
   readonly detail: RowDetail | undefined;
 }
@@ -24,6 +26,19 @@ export function listRowPhrases(row: RowFacts): string[] {
   // The icon already warns, so only an error may push aside facts such as a lock's holder.
   const isAfter = detail?.summary !== undefined && finding?.severity !== 'error';
   return (isAfter ? [describeStat(row), problem] : [problem, describeStat(row)]).flat();
+}
+
+/** Lists the facts that only a row's icon or badge shows, for screen readers. */
+export function listIconFacts(row: RowFacts): string[] {
+  const { stat, detail, mark, isDenied } = row;
+  const finding = mark?.own ?? mark?.findings[0];
+  const isDescribed = !!finding?.shortTitle && listRowPhrases(row).includes(finding.shortTitle);
+  return [
+    ...(isDenied ? [l10n.t('no permissions')] : []),
+    ...(detail?.summary !== undefined && stat && isEphemeral(stat) ? [l10n.t('ephemeral')] : []),
+    ...(finding && !isDescribed ? [finding.title] : []),
+    ...(!finding && detail?.status === 'problem' ? [l10n.t('Warning')] : []),
+  ];
 }
 
 function describeStat({ stat, sessionId, detail }: RowFacts): string[] {

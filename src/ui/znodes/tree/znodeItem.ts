@@ -5,18 +5,17 @@ import { readableName, shorten } from '../../../domain/znodes/displayName';
 import { parseSequence } from '../../../domain/znodes/names';
 import { baseName, isWithin, SYSTEM } from '../../../domain/znodes/path';
 import { isEphemeral, type ZnodeStat } from '../../../domain/znodes/stat';
+import { nameRow } from '../../shared/host/rowName';
 import { getZnodeOpenArgs, znodeUri } from '../../shared/znodes/uri';
 import { describeBranch, type BranchState } from './branch';
 import { idOf, profileOf, type ZnodeNode } from './nodes';
-import { listRowPhrases, type RowFacts } from './znodeDescription';
+import { listIconFacts, listRowPhrases, type RowFacts } from './znodeDescription';
 
 const LABEL_LENGTH = 200;
 
 export interface ZnodeRow extends RowFacts, BranchState {
   /** Whether it is drawn without an arrow while it has no stat. */
   readonly isPresumedLeaf: boolean;
-  /** Whether the server denies its stat, which hides its child count. */
-  readonly isDenied: boolean;
   /** Whether the connection currently allows writes. */
   readonly isWritable: boolean;
   readonly isBookmarked: boolean;
@@ -60,7 +59,7 @@ export function renderZnode(node: ZnodeNode, row: ZnodeRow): vscode.TreeItem {
     item.command = { command: 'vscode.open', title: l10n.t('Open'), arguments: tab };
   }
 
-  return item;
+  return nameRow(item, listIconFacts(row));
 }
 
 /**

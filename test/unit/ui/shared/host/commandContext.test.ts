@@ -65,6 +65,9 @@ vi.mock('vscode', () => {
 
   return {
     InputBoxValidationSeverity: {},
+    ThemeIcon: class {
+      constructor(readonly id: string) {}
+    },
     ProgressLocation: { Window: 'status bar', Notification: 'notification' },
     window: {
       createQuickPick: () => Object.assign(new FakeQuickInput(), { items: [] }),
@@ -170,8 +173,8 @@ it.each([0, 5000])(
 
 const confirmLong = () => ui.confirm({ ...question, detail: 'Line\n'.repeat(11), isLowRisk: true });
 it.each([
-  ['dialog', confirm, '$(warning) Delete? | Another session owns it.'],
-  ['dialog', confirmLong, '$(warning) Delete? | Line'],
+  ['dialog', confirm, 'Delete? | Another session owns it.'],
+  ['dialog', confirmLong, 'Delete? | Line'],
   ['editor', open, 'Open cfg'],
   ['quick input', ask, 'Name…'],
 ])('opens a late %s only from its row, however quick the reply', async (what, step, row) => {

@@ -1,0 +1,70 @@
+// A live region speaks every state that it passes through, and Orca ignores `aria-busy`. So no answer
+// is a live region itself. It is marked `data-spoken`, and the page's one hidden region repeats it
+// once it is final. While any element is marked `data-pending`, no answer is.
+
+/** Longer than the pause after which a field reports its text. */
+const SETTLE_MS = 600;
+/** The copy is removed again, so that reading the page doesn't find the answer twice. */
+const CLEAR_MS = 5_000;
+
+/** Returns the text of a node without its buttons and symbols, with a line for each block. */
+function readLines(node: Node): string {
+  if (!(node instanceof HTMLElement)) return node.textContent ?? '';
+  if (node.matches('[aria-hidden="true"], h1 button, p button')) return '';
+
+  const text = [...node.childNodes].map(readLines).join('');
+  return getComputedStyle(node).display.startsWith('inline') ? text : `\n${text}\n`;
+}
+
+/** Ends each line as a sentence, so that "server1" and "33 keys" don't run together. */
+const readAnswer = (answer: Element): string =>
+  readLines(answer)
+    .split('\n')
+    .flatMap((line) => line.trim().replace(/[^.?!…。？！]$/, '$&.') || [])
+    .join(' ')
+    .replace(/ {2,}/g, ' ');
+
+/** Returns undefined while the page is still computing. */
+function readAnswers(): string[] | undefined {
+  if (document.querySelector('[data-pending="true"]')) return undefined;
+  return [...document.querySelectorAll('[data-spoken="true"]')].map(readAnswer).filter(Boolean);
+}
+
+/**
+ * Has a screen reader speak each answer that changes, once it is final. Call it before the first
+ * render, since a region that appears together with its text is not spoken.
+ */
+export function speakAnswers(): void {
+  const region = document.body.appendChild(document.createElement('div'));
+  region.className = 'speech offscreen';
+  region.ariaLive = 'polite';
+  let spoken: string[] = [];
+  let seen: string | undefined;
+  let timer: number | undefined;
+
+  const speak = (answers: string[]): void => {
+    const textContent = answers.filter((answer) => !spoken.includes(answer)).join(' ');
+    spoken = answers;
+    if (textContent === '') return;
+
+    const line = Object.assign(document.createElement('p'), { textContent });
+    region.replaceChildren(line);
+    window.setTimeout(() => line.remove(), CLEAR_MS);
+  };
+
+  const waitUntilSettled = (): void => {
+    const answers = readAnswers();
+    const text = answers?.join('\n');
+    if (text === seen) return;
+    seen = text;
+    window.clearTimeout(timer);
+    if (answers) timer = window.setTimeout(speak, SETTLE_MS, answers);
+  };
+
+  new MutationObserver(waitUntilSettled).observe(document.body, {
+    subtree: true,
+    childList: true,
+    characterData: true,
+    attributeFilter: ['data-pending', 'data-spoken'],
+  });
+}
