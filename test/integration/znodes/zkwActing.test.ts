@@ -1,5 +1,6 @@
 /** Checks with kazoo when `zkw` acts, and that it can do what the editor's tree can. */
 
+import { readFile } from 'node:fs/promises';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { startKazoo, type Kazoo } from '../../tools/kazoo.mjs';
@@ -143,4 +144,16 @@ it('finds only the subtrees that are known to be old', async () => {
     '/jobs/busy/a\t0\t\n/jobs/done/a\t0\t\n',
   );
   expect((await run('find /jobs --older-than 6m')).code).toBe(2);
+});
+
+it('deletes only the unused lock folders with the command in the manual', async () => {
+  const manual = await readFile('media/docs/znodes/browse.md', 'utf8');
+  const [, recipe = ''] = /`(zkw find HOST .*)`/.exec(manual) ?? [];
+  await create('/locks/unused');
+  await kazoo.create('/locks/held/lock-', '', { ephemeral: true, makepath: true });
+  const created = Date.now();
+  await expect.poll(() => Date.now()).toBeGreaterThan(created + 1_000);
+  const script = recipe.replace('60s', '1s').replaceAll('zkw', '"$0" "$@"');
+  await zkwInShell(script.replaceAll('HOST', address), []);
+  expect(await kazoo.children('/locks')).toEqual(['held']);
 });
