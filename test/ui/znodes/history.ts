@@ -8,6 +8,8 @@ import type { Pane } from '../support/pane';
 import { connect, disconnect, isSelected, local, type Scene } from '../support/scene';
 import type { Workbench } from '../support/workbench';
 
+declare function getComputedStyle(element: unknown): { readonly color: string };
+
 const RESTORE = 'Restore Previous State…';
 /** The time that a row starts with. */
 const WHEN = String.raw`\d[\d :-]+`;

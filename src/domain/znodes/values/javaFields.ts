@@ -206,8 +206,7 @@ function formatScalar({ type, parts }: JavaObject): string | undefined {
 
   const value = part.fields[0]?.[1] ?? null;
   if (BOXED.test(type)) return isObject(value) ? undefined : formatPlain(value);
-  if (part.type === JAVA_ENUM)
-    return typeof value === 'string' ? escapeDeceptive(value) : undefined;
+  if (part.type === JAVA_ENUM && typeof value === 'string') return escapeDeceptive(value);
   if (type === 'java.math.BigInteger') return readBigInteger(part)?.toString();
   if (type === 'java.math.BigDecimal') return formatBigDecimal(part);
   return part.type === 'java.util.Date' ? formatDate(part.items[0]) : undefined;

@@ -109,9 +109,8 @@ function readFields(path: ZPath, data: Uint8Array): Fields | undefined {
   const { bytes, form, fields } = decodeForReading(path, data, [], '');
   const text = decodeUtf8(bytes) ?? '';
   // Only an application's schema tells which fields of a binary value are secrets.
-  if (fields?.kind === 'protobuf' && fields.application !== undefined)
-    return readMessageFields(text);
-  if (fields) return undefined;
+  const hasSchema = fields?.kind === 'protobuf' && fields.application !== undefined;
+  if (fields) return hasSchema ? readMessageFields(text) : undefined;
 
   const format = form === 'text' && guessLanguage(baseName(path), text);
   if (format !== 'json' && format !== 'yaml' && format !== 'properties') return undefined;

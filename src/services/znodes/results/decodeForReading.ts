@@ -34,8 +34,7 @@ export function decodeForReading(
   if (problem) return { bytes: data, form: bytes === data ? form : 'binary', problem };
 
   const java = language === undefined ? listJavaFields(bytes) : undefined;
-  if (java !== undefined)
-    return { bytes: Buffer.from(java), form: 'text', fields: { kind: 'java' } };
+  if (java) return { bytes: Buffer.from(java), form: 'text', fields: { kind: 'java' } };
 
   const message = language === undefined && decodeProtobuf((chroot + path) as ZPath, bytes);
   // Text can parse as protobuf by accident, so it counts only if an application recognizes it.

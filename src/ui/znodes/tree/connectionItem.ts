@@ -87,6 +87,7 @@ export function renderConnection(
     writable: isBrowsable && session.writer.refusal === undefined,
   });
   if (!session) item.command = { command: Commands.treeOpenItem, title: l10n.t('Connect') };
+
   const [finding] = mark?.findings ?? [];
   return nameRow(item, [
     ...(isConnected && !isSandbox && !isPast ? [l10n.t('connected')] : []),
