@@ -11,6 +11,7 @@ import { relative } from 'node:path';
 import { ensureModules } from './ensureModules.mjs';
 import { runSuites } from './lanes.mjs';
 import { listRuns, LONG_PARTS } from './longParts.mjs';
+import { provide } from './programs/provide.mjs';
 import { startProgress, trackProgress } from './progress.mjs';
 import { PROJECT, QUICK, REPORTS, SUITES, UI_FEATURES } from './suites.mjs';
 import { summarize } from './summary.mjs';
@@ -65,6 +66,8 @@ console.log(`Running ${names}. The output goes to ${relative(PROJECT, REPORTS)}.
 startProgress();
 rmSync(REPORTS, { recursive: true, force: true });
 mkdirSync(REPORTS, { recursive: true });
+// Programs install beside the npm packages. `runSuites` asks for them again, and reports any failure.
+for (const { suite, filters } of runs) provide(suite.programs(filters)).catch(() => {});
 await trackProgress(ensureModules(), () => 'installing npm packages');
 if (runs.some(({ suite }) => suite.needsBuild)) {
   const build = spawn(process.execPath, ['esbuild.mjs'], { cwd: PROJECT, stdio: 'inherit' });
