@@ -64,6 +64,20 @@ describe('a connection’s pages', () => {
     await until('the page is renamed', () => title() === 'Retired Health');
   });
 
+  it('compare with a plan only if asked, not because one is open', async () => {
+    const [folder] = vscode.workspace.workspaceFolders ?? [];
+    assert.ok(folder);
+    const plan = vscode.Uri.joinPath(folder.uri, 'unrelated.zkplan.json');
+    await vscode.workspace.fs.writeFile(plan, Buffer.from('{"version": 2}'));
+    await vscode.window.showTextDocument(plan);
+    const messages = await openPage<ToHealthPage>('health.show', undefined);
+    const status = () => messages.findLast((message) => 'status' in message)?.status;
+    await until('the server is charted', () => status()?.servers.length === 1);
+    await vscode.workspace.fs.delete(plan);
+    assert.equal(status()?.scan, 'never');
+    assert.doesNotMatch(status()?.facts.join() ?? '', /unrelated/);
+  });
+
   it('drop the charts of its former servers', async () => {
     const messages = await openPage<ToHealthPage>('health.show', { connectionId: 'pages' });
     const status = () => messages.findLast((message) => 'status' in message)?.status;

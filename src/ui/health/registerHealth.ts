@@ -6,7 +6,7 @@ import { Commands, HEALTH_VIEW } from '../shared/host/contributions';
 import { showOrOffer } from '../shared/host/focus';
 import { chooseSession, hasRealServers, offerRealServers } from '../shared/prompts/chooseSession';
 import type { Services } from '../shared/services';
-import { findPlanUri } from '../shared/znodes/planUri';
+import { isPlanUri } from '../shared/znodes/planUri';
 import { getConnectionId } from '../shared/znodes/znodeLocation';
 
 /**
@@ -39,7 +39,8 @@ export function registerHealth(services: Services): vscode.Disposable {
   const commands = registerCommands(log, {
     [Commands.healthShow]: async (target?: { readonly scan?: boolean }) => {
       const named = getConnectionId(target);
-      const plan = named === undefined ? findPlanUri(target) : undefined;
+      // Only a plan's own button compares with it. A plan that is merely open may be for other servers.
+      const plan = target instanceof vscode.Uri && isPlanUri(target) ? target : undefined;
       const connectionId = named ?? (await chooseConnectionId());
       if (connectionId === undefined) return;
 
