@@ -4,13 +4,13 @@
 
 /** Longer than the pause after which a field reports its text. */
 const SETTLE_MS = 600;
-/** The copy is removed again, so that reading the page doesn't find the answer twice. */
-const CLEAR_MS = 5_000;
+/** A half-typed number has an answer too, so typing needs a longer pause. Enter or Tab ends it. */
+const TYPING_SETTLE_MS = 2_500;
 
-/** Returns the text of a node without its buttons and symbols, with a line for each block. */
+/** Returns the text of a node without its symbols, with a line for each block. */
 function readLines(node: Node): string {
   if (!(node instanceof HTMLElement)) return node.textContent ?? '';
-  if (node.matches('[aria-hidden="true"], h1 button, p button')) return '';
+  if (node.matches('[aria-hidden="true"], h1 button')) return '';
 
   const text = [...node.childNodes].map(readLines).join('');
   return getComputedStyle(node).display.startsWith('inline') ? text : `\n${text}\n`;
@@ -41,15 +41,15 @@ export function speakAnswers(): void {
   let spoken: string[] = [];
   let seen: string | undefined;
   let timer: number | undefined;
+  let isTyping = false;
 
+  // The text stays until the next answer, because a screen reader on a busy machine reads it late.
   const speak = (answers: string[]): void => {
-    const textContent = answers.filter((answer) => !spoken.includes(answer)).join(' ');
-    spoken = answers;
-    if (textContent === '') return;
+    if (answers.join('\n') === spoken.join('\n')) return;
 
-    const line = Object.assign(document.createElement('p'), { textContent });
-    region.replaceChildren(line);
-    window.setTimeout(() => line.remove(), CLEAR_MS);
+    const textContent = answers.filter((answer) => !spoken.includes(answer)).join(' ');
+    region.replaceChildren(Object.assign(document.createElement('p'), { textContent }));
+    spoken = answers;
   };
 
   const waitUntilSettled = (): void => {
@@ -58,9 +58,18 @@ export function speakAnswers(): void {
     if (text === seen) return;
     seen = text;
     window.clearTimeout(timer);
-    if (answers) timer = window.setTimeout(speak, SETTLE_MS, answers);
+    if (answers) timer = window.setTimeout(speak, isTyping ? TYPING_SETTLE_MS : SETTLE_MS, answers);
   };
 
+  const restartWait = (isStillTyping: boolean): void => {
+    isTyping = isStillTyping;
+    seen = undefined;
+    waitUntilSettled();
+  };
+
+  addEventListener('input', () => restartWait(true));
+  addEventListener('change', () => restartWait(false));
+  addEventListener('keydown', ({ key }) => key === 'Enter' && restartWait(false));
   new MutationObserver(waitUntilSettled).observe(document.body, {
     subtree: true,
     childList: true,

@@ -102,7 +102,9 @@ function toggle(name: (typeof TOGGLES)[number][0]): void {
 const Find = () => (
   <form>
     <h1 class="offscreen">{l10n.t('Find in Znodes')}</h1>
-    <p class="note">{status?.scope}</p>
+    <p class="note" data-spoken>
+      {status?.scope}
+    </p>
     <div class="query">
       <Field name="text" label={l10n.t('Search')} />
       {/* Searching on focus provides results to preview while the replacement is typed. */}

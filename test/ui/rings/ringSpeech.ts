@@ -58,6 +58,7 @@ export const ringSpeech = (scene: () => Scene) =>
 
       const press = (name: string) => page.getByRole('button', { name }).first().click();
       const no = 'Enough? Not if your clients use this ring.';
+      const yes = 'Enough? Yes, if your clients use this ring.';
       const landing = `${KEY} would land on ${findOwners(SERVERS)[KEY]}. ${no}`;
       expect(await hear(page.locator('#key').fill(KEY))).toBe(landing);
 
@@ -67,14 +68,17 @@ export const ringSpeech = (scene: () => Scene) =>
       expect(await hear(press('Undo'))).toBe(landing);
 
       const more = describeMoves([...SERVERS, 'new1', 'new2', 'new3'], 'would move');
-      expect(await hear(press('Preview Fix'))).toBe(
-        `Preview: with 3 more servers. ${more} Enough? Yes, if your clients use this ring.`,
-      );
+      expect(await hear(press('Preview Fix'))).toBe(`Preview: with 3 more servers. ${more} ${yes}`);
       expect(await hear(press('Reset'))).toBe(landing);
+
+      // Each of these digits alone would be a far smaller capacity.
+      await page.locator('#rate-capacity').selectText();
+      const typing = page.locator('#rate-capacity').pressSequentially('600', { delay: 1_500 });
+      expect(await hear(typing)).toMatch(/^Enough if your clients use this ring\. .* 24%\.$/);
 
       const joined = await hear(kazoo.create('/spoken/server4'));
       expect(joined?.replace(/ at [^.]*/, '')).toBe(
-        `server4 joined. ${describeMoves([...SERVERS, 'server4'], 'moved')} ${no}`,
+        `server4 joined. ${describeMoves([...SERVERS, 'server4'], 'moved')} ${yes}`,
       );
       expect(await listSpoken()).toHaveLength(count);
     });
