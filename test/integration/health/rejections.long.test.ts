@@ -83,8 +83,8 @@ it('says that it withheld the password from discovered servers', async () => {
 });
 
 it('shows why a certificate was rejected', async () => {
-  const { stdout, alarms } = await check('ZKW_AUTH', 'ops:x', secure, '--ca', files.file('ca.crt'));
+  const { alarms } = await check('ZKW_AUTH', 'ops:x', secure, '--ca', files.file('ca.crt'));
   const error = `The certificate of ${secure[0]} is for client, not for “127.0.0.1”.`;
   expect(alarms.map(({ detail }) => detail)).toEqual([expect.stringContaining(error)]);
-  expect(stdout).not.toContain('Possible causes');
+  expect(alarms[0]?.detail).not.toContain('Possible causes');
 });
