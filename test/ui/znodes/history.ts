@@ -1,9 +1,10 @@
 import { cp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { unpackDataFolder } from '../../tools/dataFolders';
 import { startKazoo, type Kazoo } from '../../tools/kazoo.mjs';
 import { longIt } from '../../tools/longIt';
+import { repeat } from '../support/churn';
 import type { Pane } from '../support/pane';
 import { connect, disconnect, isSelected, local, type Scene } from '../support/scene';
 import type { Workbench } from '../support/workbench';
@@ -264,13 +265,18 @@ export const history = (scene: () => Scene) =>
       await workbench.run('View: Hide Panel');
       await tree.collapseAll();
       await kazoo.create('/shop/late');
+      const createdAt = Date.now();
+      // A time after the log's last entry is refused, so the log must keep growing.
+      const stopWriting = repeat(10, () => kazoo.set('/shop/late', 'x'));
+      onTestFinished(async () => void (await stopWriting()));
       const goTo = async (): Promise<void> => {
         await workbench.inlineAction(past, 'Go to Point in Time…');
         await quickInput.title('Go to Point in Time');
       };
 
       await goTo();
-      await quickInput.fill('0 seconds ago');
+      await quickInput.fill('3 seconds ago');
+      await expect.poll(() => Date.now()).toBeGreaterThan(createdAt + 4_000);
       await quickInput.accept();
       await tree.expand('Local (past)');
       // A row that is expanded while its parent refreshes can stay empty, so wait for the new state.
