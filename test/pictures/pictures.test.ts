@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { chromium } from 'playwright-core';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { decodeUtf8, encodeUtf8 } from '../../src/domain/common/textCoding';
 import { childPath, type ZPath } from '../../src/domain/znodes/path';
 import { curatorInstance, INVENTORY } from '../../src/sandbox/sample/data/curator';
@@ -33,7 +33,10 @@ it('renders the extension icon', async () => {
   await browser.close();
 });
 
-const SIZE = { width: 1280, height: 768 };
+/** A README is about 900 pixels wide, so a much wider picture would have tiny text. */
+const SIZE = { width: 1060, height: 740 };
+/** The frames of the tour must have one size. */
+const FRAME = { width: 1012, height: 600 };
 const SERVICE = ['Sample', 'dubbo', 'com.example.OrderService'];
 /** A key of the server that the ring's picture removes. */
 const KEY = 'order-1042';
@@ -42,14 +45,16 @@ const KEY = 'order-1042';
 function useSample(churn: boolean): () => Sample {
   let sample: Sample;
   beforeAll(async () => {
-    // Use the default layout that users see, including rounded corners.
+    vi.stubEnv('FONTCONFIG_FILE', join(import.meta.dirname, 'fonts.conf'));
     const settings = {
-      'window.density.layout': 'default',
+      'editor.fontFamily': 'JetBrains Mono',
+      'editor.fontSize': 13,
       'breadcrumbs.enabled': false,
       'editor.minimap.enabled': false,
+      'editor.stickyScroll.enabled': false,
       'editor.wordWrap': 'on',
     };
-    sample = await openSample({ churn, settings, viewport: SIZE });
+    sample = await openSample({ churn, settings, viewport: SIZE, deviceScaleFactor: 2 });
     await sample.workbench.closeEditors();
     await sample.workbench.sideBar.collapse('Sample', 'config');
     return () => sample.close();
@@ -60,9 +65,21 @@ function useSample(churn: boolean): () => Sample {
 
 const screenshotFile = (name: string): string => join(OUTPUT, 'pictures', `${name}.png`);
 
-async function screenshot({ page }: Workbench, name: string, height = SIZE.height): Promise<void> {
+interface Crop {
+  /** The picture starts at the top left corner of the visible page, or of the side bar. */
+  readonly from: 'page' | 'sideBar';
+  readonly height?: number;
+}
+
+async function screenshot(
+  { page }: Workbench,
+  name: string,
+  { from, height }: Crop,
+): Promise<void> {
   await page.mouse.move(SIZE.width / 2, SIZE.height - 2); // dismisses hovers
-  const clip = { x: 0, y: 0, width: SIZE.width, height };
+  const subject = page.locator(from === 'page' ? 'iframe.webview:visible' : '.part.sidebar');
+  const { x = 0, y = 0 } = (await subject.boundingBox()) ?? {};
+  const clip = { x, y, width: FRAME.width, height: height ?? FRAME.height };
   await page.screenshot({ path: screenshotFile(name), clip, animations: 'disabled' });
   expect(await page.locator('.notification-toast:visible').allInnerTexts()).toEqual([]);
 }
@@ -77,8 +94,8 @@ async function publish(name: string, frames = [name]): Promise<void> {
   await promisify(execFile)('img2webp', [...options, ...files]);
 }
 
-async function capture(workbench: Workbench, name: string, height?: number): Promise<void> {
-  await screenshot(workbench, name, height);
+async function capture(workbench: Workbench, name: string, crop: Crop): Promise<void> {
+  await screenshot(workbench, name, crop);
   await publish(name);
 }
 
@@ -135,14 +152,14 @@ describe('the static sample', () => {
     await workbench.hideSideBar();
     await workbench.openFile('example.zkring.json');
     await page.locator('h1', { hasText: 'No server gets much more' }).click();
-    await screenshot(workbench, 'keys');
+    await screenshot(workbench, 'keys', { from: 'page' });
     await page
       .getByRole('button', { name: /^Remove / })
       .first()
       .click();
     await page.getByText('of 100 keys would move').first().waitFor();
     await page.locator('h1').click();
-    await screenshot(workbench, 'moved');
+    await screenshot(workbench, 'moved', { from: 'page' });
     await workbench.closeEditors();
     await workbench.openContainer();
   });
@@ -151,15 +168,17 @@ describe('the static sample', () => {
     const { workbench } = sample();
     await workbench.sideBar.collapse('Sample', 'services');
     await showRing(workbench);
+    await workbench.hideSideBar();
     await workbench.webview().locator('#key-source').selectOption('pattern');
     await workbench.webview().locator('.dot').first().waitFor();
     await typeKey(workbench);
     await workbench.webview().getByRole('button', { name: 'Remove 10.0.0.39' }).click();
     await workbench.webview().getByText(`keys would move, and ${KEY} goes to`).first().waitFor();
     await workbench.webview().locator('h1').click();
-    await capture(workbench, 'ring');
-    await workbench.sideBar.collapse('Sample', 'dubbo');
+    await capture(workbench, 'ring', { from: 'page' });
     await workbench.closeEditors();
+    await workbench.openContainer();
+    await workbench.sideBar.collapse('Sample', 'dubbo');
   });
 
   it('captures whether the servers are enough', async () => {
@@ -169,7 +188,7 @@ describe('the static sample', () => {
     await workbench.openFile('orders.zkring.json');
     await page.locator('#preview-more').waitFor();
     await page.locator('h1').click();
-    await capture(workbench, 'enough');
+    await capture(workbench, 'enough', { from: 'page', height: 625 });
     await workbench.closeEditors();
     await workbench.openContainer();
   });
@@ -180,7 +199,7 @@ describe('the static sample', () => {
     await workbench.openFile('search.zkplan.json');
     await workbench.webview().locator('.latency').waitFor();
     await workbench.webview().locator('h1').click();
-    await capture(workbench, 'plan');
+    await capture(workbench, 'plan', { from: 'page', height: 620 });
     await workbench.closeEditors();
     await workbench.openContainer();
   });
@@ -202,13 +221,10 @@ describe('the static sample', () => {
     await summary.waitFor({ state: 'detached' });
     await workbench.webview().getByText('up to date').first().waitFor();
     await workbench.notifications.clear();
-    await workbench.hideSideBar();
-    await workbench.openFile('search.zkconfig/zoo.cfg');
-    await expect.poll(() => workbench.editorText()).toContain('tickTime');
-    await workbench.run('View: Move Editor into Next Group');
-    await page.locator('.editor-group-container').nth(1).getByText('tickTime').first().waitFor();
-    await workbench.webview().getByText('up to date').first().waitFor();
-    await screenshot(workbench, 'files');
+    await workbench.run('File: Reveal Active File in Explorer View');
+    await workbench.row('search.zkconfig').click();
+    await workbench.row('zoo.cfg').waitFor();
+    await screenshot(workbench, 'files', { from: 'sideBar' });
     await workbench.closeEditors();
     await workbench.openContainer();
   });
@@ -218,9 +234,6 @@ describe('the static sample', () => {
     const [client, leaver] = await Promise.all([connect(connectString), connect(connectString)]);
     await workbench.expand('Sample', 'services', 'inventory');
     await register(client, 'inventory-6');
-    await workbench.sideBar.click('Sample', 'services', 'inventory', 'inventory-6');
-    await expect.poll(() => workbench.editorText()).toContain('inventory-6');
-    await screenshot(workbench, 'tree');
     await workbench.expand('Sample', 'config', 'gateway');
     await workbench.sideBar.click('Sample', 'config', 'gateway', 'routes.json');
     await expect.poll(() => workbench.editorText()).toContain('lb://order-service');
@@ -228,6 +241,7 @@ describe('the static sample', () => {
     const history = workbench.pane('History').root;
     const line = (text: string) => history.locator('.monaco-list-row', { hasText: text }).first();
     await line('Watching').waitFor();
+    await resizePanel(workbench, 409);
     await register(leaver, 'inventory-7');
     await line('10.0.3.7:8080 joined').waitFor();
     await leaver.close();
@@ -242,7 +256,7 @@ describe('the static sample', () => {
     await register(client, 'inventory-8');
     await line('10.0.3.8:8080 joined').waitFor();
     await workbench.row('inventory-8').waitFor();
-    await capture(workbench, 'history');
+    await capture(workbench, 'history', { from: 'sideBar' });
     await client.close();
     await workbench.closeEditors();
   });
@@ -251,7 +265,7 @@ describe('the static sample', () => {
     const { workbench } = sample();
     await workbench.contextMenu(await workbench.rowByPath('Sample', 'config'), 'Find and Replace…');
     await workbench.webview().getByRole('textbox', { name: 'Search' }).waitFor();
-    await resizePanel(workbench, 392);
+    await resizePanel(workbench, 340);
     await workbench.webview().getByRole('textbox', { name: 'Search' }).fill('order');
     await workbench.page.keyboard.press('Enter');
     await workbench
@@ -260,7 +274,7 @@ describe('the static sample', () => {
       .waitFor();
     await workbench.pane('Results').root.locator('.monaco-list-row').nth(2).click();
     await expect.poll(() => workbench.editorText()).toContain('lb://order-service');
-    await capture(workbench, 'find');
+    await capture(workbench, 'find', { from: 'sideBar', height: 700 });
   });
 });
 
@@ -272,12 +286,13 @@ describe('the live sample', () => {
     const page = workbench.webview();
     await workbench.inlineAction(workbench.row('Sample'), 'Show Health');
     await page.getByRole('button', { name: 'Rebalance Clients…' }).waitFor();
+    await workbench.hideSideBar();
     // Folding the first finding makes room for the clients' bars.
     await page.locator('[data-rule] details[open] > summary').first().press('Enter');
     await unfold(workbench, 'balance');
     await workbench.page.waitForTimeout(45_000); // collects the latency's trend
     await page.locator('h1').click();
-    await capture(workbench, 'health');
+    await capture(workbench, 'health', { from: 'page', height: 645 });
   });
 });
 
@@ -292,14 +307,15 @@ describe('the sample without its Solr problem', () => {
     const page = workbench.webview();
     await workbench.contextMenu(workbench.row('Sample'), 'Manage Servers', 'Rolling Restart…');
     await (await workbench.quickInput.review()).press('Restart');
+    await page.locator('.rollout').waitFor();
+    await workbench.hideSideBar();
     // The pause after the first server lasts seconds, which a locator's intervals could miss.
     const progress = () => page.locator('.rollout').innerText();
     await expect.poll(progress, { interval: 20 }).toMatch(/stays up[^]*3 of 3/);
     // The findings below the remaining steps have nothing to do with the restart.
-    await capture(workbench, 'restart', 406);
+    await capture(workbench, 'restart', { from: 'page', height: 332 });
   });
 });
 
-// The README shows the stills below the tour, so none of them is a frame.
 it('joins the screenshots into the tour', () =>
-  publish('tour', ['keys', 'moved', 'tree', 'files']));
+  publish('tour', ['keys', 'moved', 'history', 'files']));
