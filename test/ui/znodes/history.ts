@@ -267,7 +267,7 @@ export const history = (scene: () => Scene) =>
       await kazoo.create('/shop/late');
       const createdAt = Date.now();
       // A time after the log's last entry is refused, so the log must keep growing.
-      const stopWriting = repeat(10, () => kazoo.set('/shop/late', 'x'));
+      const stopWriting = repeat(10, () => kazoo.set('/', ''));
       onTestFinished(async () => void (await stopWriting()));
       const goTo = async (): Promise<void> => {
         await workbench.inlineAction(past, 'Go to Point in Time…');
