@@ -268,7 +268,9 @@ export const history = (scene: () => Scene) =>
       const createdAt = Date.now();
       // A time after the log's last entry is refused, so the log must keep growing.
       const stopWriting = repeat(10, () => kazoo.set('/', ''));
-      onTestFinished(async () => void (await stopWriting()));
+      onTestFinished(async () => {
+        await stopWriting();
+      });
       const goTo = async (): Promise<void> => {
         await workbench.inlineAction(past, 'Go to Point in Time…');
         await quickInput.title('Go to Point in Time');
