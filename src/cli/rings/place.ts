@@ -18,7 +18,13 @@ import {
   withKeyArguments,
 } from './keys';
 import { PLACEMENT_USAGE } from './placementArguments';
-import { printKeyHint, printRingState, resolveRing, RING_OPTIONS } from './resolveRing';
+import {
+  printKeyHint,
+  printRingState,
+  resolveRing,
+  RING_OPTIONS,
+  warnOfWhatIf,
+} from './resolveRing';
 import { readRingFileKeys } from './sources';
 
 export const command = defineCommand({
@@ -50,6 +56,7 @@ export const command = defineCommand({
     }
 
     const { placement, state, name, saved } = await resolveRing(values);
+    warnOfWhatIf(saved);
     printKeyHint(placement);
     if (values.details) {
       printRingState(state);

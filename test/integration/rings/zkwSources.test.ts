@@ -141,6 +141,22 @@ it('reads a ring file’s server file and what-if', async () => {
   expect((await json('move', '--pool', file)).moved).toBeCloseTo(2 / 3, 2);
 });
 
+it.each([['shares'], ['place', 'user:42']])(
+  'says in %s that it leaves out the what-if, which the page would apply',
+  async (command, ...keys) => {
+    const run = (whatIf: object) => {
+      const members = { servers: [{ address: 'a:1' }, { address: 'b:1' }] };
+      return ring(command, '--pool', save('if.zkring.json', { members, whatIf }), ...keys);
+    };
+
+    const real = await run({});
+    const changed = await run({ removed: ['a:1'] });
+    expect(real.stderr).not.toContain('what-if');
+    expect(changed.stderr).toContain('what-if is not applied');
+    expect(changed.stdout).toBe(real.stdout);
+  },
+);
+
 it('connects to an address only if the command line names it', async () => {
   const file = save('b.zkring.json', { members: { connection: 'localhost', path: ORDERS } });
   expect((await ring('shares', '--pool', file)).stderr).toContain('not a saved connection');
