@@ -66,7 +66,7 @@ describe('server pools in configuration files', () => {
     assert.equal(unhashed, 'No hash ring: fair does not hash keys.');
     assert.equal(unsupported, 'Cannot draw a hash ring: consistent_hash is not supported.');
     assert.match(ring ?? '', /^Hash ring · 1 server/);
-    assert.equal(warning, '$(warning) Right if each name, such as app, has one address in DNS.');
+    assert.equal(warning, 'Right if each name, such as app, has one address in DNS.');
   });
 
   it('does not render icons from the names in a file', async () => {
