@@ -268,8 +268,9 @@ function Input(props: ReportInput & Editing) {
           />
         )}
       </label>
+      {/* Meanwhile, the page shows the answer for an earlier value, which must not be spoken. */}
       {problem && (
-        <span class="refused" role="alert">
+        <span class="refused" role="alert" data-pending>
           {problem}
         </span>
       )}

@@ -7,6 +7,7 @@ import { testedPlan } from '../../unit/domain/capacity/plan/planSupport';
 import { accessibilityProblems, COLOR_RULES } from '../support/accessibility';
 import { checkLayout, measureFirstScreen, runInPage } from '../support/layout';
 import type { Scene } from '../support/scene';
+import { recordSpeech } from '../support/speech';
 import { normalizeText } from '../support/text';
 import { OTHER_THEMES } from '../support/themes';
 import type { Workbench } from '../support/workbench';
@@ -114,6 +115,25 @@ export const planReport = (scene: () => Pick<Scene, 'workbench'>) =>
       await gets.locator('input').fill('120k/s');
       await keyboard.press('Enter');
       await page().locator('.refused').waitFor({ state: 'detached' });
+    });
+
+    it('speaks no answer while an input is invalid', async () => {
+      const { keyboard } = workbench.page;
+      const gets = page()
+        .locator('label', { hasText: / gets\s*$/ })
+        .locator('input');
+      await gets.fill('240k/s');
+      await page().locator('.speech', { hasText: '15 servers with 8 cores' }).waitFor();
+
+      await gets.fill('many');
+      const listSpoken = await recordSpeech(page());
+      await keyboard.press('Tab');
+      // Timers fire in order, so this one follows any that would speak the saved plan's answer.
+      await runInPage(workbench, '() => new Promise((resolve) => setTimeout(resolve, 1000))');
+      expect((await listSpoken()).join()).not.toContain('15 servers with 4 cores');
+
+      await gets.press('Escape');
+      await page().locator('.speech', { hasText: '15 servers with 4 cores' }).waitFor();
     });
 
     longIt('unfolds the pool’s inputs to focus one that is added', async () => {
