@@ -187,8 +187,9 @@ function askAboutConflict(
   return ui.decide({
     message: reason,
     detail: [
+      // A screen reader can miss a title that changes in an open prompt, but it speaks this.
       l10n.t(
-        'Compare shows the server’s lines as removed. Copy the ones to keep: saving drops the rest.',
+        'Compare shows the server’s conflicting lines as removed. Copy the ones to keep: saving drops the rest.',
       ),
       l10n.t('Connection: {0}. Nothing has been written yet.', nameOf(session.id)),
     ].join('\n\n'),
