@@ -1,7 +1,10 @@
-import { test } from 'vitest';
+import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random';
+import { isProblems } from '../../../src/domain/common/problem';
+import { createPlacement } from '../../../src/domain/rings/placement/createPlacement';
 import { effort } from '../../tools/long';
 import { placeWithNginx } from '../../tools/placement/nginx';
+import type { Placements } from '../../tools/placement/oracle';
 import { expectSameOwners, type Comparison } from './compare';
 import { addressKeys, SEED, servers, pickPoolSize, transportKeys } from './samples';
 
@@ -34,13 +37,40 @@ function oddAddress(address: string, i: number): string {
   return [address, host, `unix:/nowhere/${host}`][i % 3] ?? address;
 }
 
+/** More than the largest weight, so that round robin can't choose one server every time. */
+const REPEATS = 20;
+
+/**
+ * Returns nginx's server for each key, or -1 if that varies. nginx falls back to round robin if all
+ * rehashes of a key hit a server that is down. One request can't show that, so each key that we
+ * leave without an owner is sent repeatedly.
+ */
+async function findFixedOwners(
+  keys: readonly Uint8Array[],
+  cases: readonly Comparison[],
+): Promise<Placements> {
+  const real = (await placeWithNginx(keys, cases)).map((owners) => [...owners]);
+  for (const [index, comparison] of cases.entries()) {
+    const placement = createPlacement(comparison.preset, comparison.servers, comparison.options);
+    for (const [at, key] of keys.entries()) {
+      if (isProblems(placement) || placement.ownerOf(key) >= 0) continue;
+
+      const repeated = Array.from({ length: REPEATS }, () => key);
+      const [owners] = await placeWithNginx(repeated, [comparison]);
+      if (new Set(owners).size > 1) real[index]?.splice(at, 1, -1);
+    }
+  }
+
+  return real;
+}
+
 test("matches nginx's routing of keys", async () => {
   // Use a different seed, or mock servers from a concurrent test file would listen on these
   // addresses.
   const random = new Random(SEED + 3);
   const keys = transportKeys(random);
   const cases = comparisons(random, '$http_x_key');
-  expectSameOwners(keys, cases, await placeWithNginx(keys, cases));
+  expectSameOwners(keys, cases, await findFixedOwners(keys, cases));
 });
 
 test("matches nginx's routing of client addresses", async () => {
@@ -57,5 +87,21 @@ test("matches nginx's routing of client addresses", async () => {
       settings: ['ip_hash'],
     })),
   ];
-  expectSameOwners(keys, cases, await placeWithNginx(keys, cases));
+  expectSameOwners(keys, cases, await findFixedOwners(keys, cases));
+});
+
+test('gives an address no owner if nginx rotates it', async () => {
+  // ip_hash's rehash has a fixed point for this address, and its cell is the second server's.
+  const keys = ['67d9:e40e:a4f6:62ed:6ef7:de3d:31a7:5da8', '10.0.1.1', '10.0.2.1', '10.0.3.1'].map(
+    (address) => Buffer.from(address),
+  );
+  const pool = [5, 7, 7, 1].map((weight, i) => ({
+    address: `127.0.77.${i + 1}:9`,
+    weight,
+    down: i === 1,
+  }));
+  const cases = [{ preset: 'nginx-ip-hash', options: {}, settings: ['ip_hash'], servers: pool }];
+  const real = await findFixedOwners(keys, cases);
+  expect(real[0]?.[0]).toBe(-1);
+  expectSameOwners(keys, cases, real);
 });
