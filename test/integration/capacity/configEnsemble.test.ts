@@ -43,9 +43,10 @@ const portsFor = async (count: number): Promise<LocalPorts[]> =>
  * that file selects its own collector, and shrinks the heap, all of which is taken at the start.
  */
 async function javaOptions(folder: string): Promise<string[]> {
-  const script = '. ./java.env; printf %s "-Xmx${ZK_SERVER_HEAP}m $SERVER_JVMFLAGS"';
+  // The flags are unquoted, so that the shell splits them as it does in zkServer.sh.
+  const script = '. ./java.env; echo -Xmx${ZK_SERVER_HEAP}m $SERVER_JVMFLAGS';
   const { stdout } = await run('/bin/sh', ['-euc', script], { cwd: folder });
-  return ['-XX:-UseSerialGC', ...stdout.split(/ +/), '-Xmx128m', '-XX:G1HeapRegionSize=1m'];
+  return ['-XX:-UseSerialGC', ...stdout.trim().split(' '), '-Xmx128m', '-XX:G1HeapRegionSize=1m'];
 }
 
 describe.each<readonly [string, string | undefined]>([
