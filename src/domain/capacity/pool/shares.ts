@@ -148,10 +148,22 @@ function computeTakeover(layout: Layout, servers: number, copies: number) {
   const sharing = copies <= zones ? servers - inZone + 1 : servers;
   const afterLosing = (lost: number, of: number): number => of / Math.max(0, of - lost);
   const mean = Math.max(
-    afterLosing(spareServers, sharing),
+    afterLosing(spareServers, sharing) * shareWithCopyLeft(copies, spareServers, sharing),
     survivesZoneLoss ? afterLosing(inZone, servers) : 1,
   );
   return { mean: Math.min(mean, worst), worst };
+}
+
+/**
+ * Returns the share of shards that still have a copy after `lost` of `servers` fail. No server takes
+ * over the work of the others. The share without one is C(lost, copies) ÷ C(servers, copies).
+ */
+function shareWithCopyLeft(copies: number, lost: number, servers: number): number {
+  if (lost < copies || lost >= servers) return 1;
+
+  let allLost = 1;
+  for (let copy = 0; copy < copies; copy++) allLost *= (lost - copy) / (servers - copy);
+  return 1 - allLost;
 }
 
 /** Rounds up, unless only a floating-point error lies above a whole number. */

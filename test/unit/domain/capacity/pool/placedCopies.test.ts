@@ -275,6 +275,14 @@ describe.each(SAMPLES)('the order for a %s', (use) => {
   );
 });
 
+it('sizes no server for the requests of shards that have lost every copy', () => {
+  const way: Way = ['even-shards', 0];
+  const pool = { zones: 2, spareServers: 2, survivesZoneLoss: false, hasOwnServer: true } as const;
+  const keys = { hottestKeyShare: 0, hottestKeyCopies: 1 } as const;
+  const load: Load = { rate: 3.1, data: 1.5, writes: 0.05, copies: 2, ...pool, ...keys };
+  expect(judge(planOf('database', way, load), way)).toBe(true);
+});
+
 describe('a consumer group', () => {
   const groups = fc.record({
     partitions: fc.integer({ min: 1, max: 200 }),
