@@ -131,6 +131,8 @@ describe('the files of any plan', { timeout: 600_000 }, () => {
     assert(
       property(anyPlan, (draft) => {
         const plan = planOf(draft);
+        // The Compose file has no TLS, which is reported as a conflict.
+        pre(!plan.input.ensemble.tls || plan.input.ensemble.runsOn !== 'compose');
         expect(write(plan, write(plan).folder).notes.filter(contradictsPlan)).toEqual([]);
       }),
       { numRuns: effort(10, 300) },

@@ -105,7 +105,7 @@ describe.each(SAMPLES)('the order for a %s', (use) => {
   const own = { instanceTypes: [{ cores: 8, memoryBytes: 64 * GIB, diskBytes: 4e12 }] };
   const base = use === 'metadata' ? own : {};
 
-  it('never shrinks with more load on a fixed server, and never triples when it doubles', () => {
+  it('never shrinks with more load on a fixed server, and at most triples when it doubles', () => {
     const scale = fc.integer({ min: 1, max: 100 });
     const cases = fc.record({
       rate: scale,
@@ -140,7 +140,8 @@ describe.each(SAMPLES)('the order for a %s', (use) => {
         expect(at(rate + more, data)).toBeGreaterThanOrEqual(servers);
         // More partitions can also be shared more evenly.
         if (use !== 'queue') expect(at(rate, data + more)).toBeGreaterThanOrEqual(servers);
-        expect(at(2 * rate, 2 * data)).toBeLessThan(3 * servers);
+        // Equal zones round 4 servers up to 6, and 7 up to 9.
+        expect(at(2 * rate, 2 * data)).toBeLessThanOrEqual(3 * servers);
       }),
       { numRuns: effort(15, 1000) },
     );
