@@ -17,6 +17,7 @@ jobs:
         part:
           [
             planner,
+            models,
             unit,
             windows,
             kafka,

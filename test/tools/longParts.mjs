@@ -10,6 +10,7 @@ import { SUITES, UI_FEATURES } from './suites.mjs';
  */
 const PARTS = {
   planner: { unit: /rollout/ },
+  models: { unit: /domain\/capacity\// },
   unit: { unit: /./ },
   windows: { integration: /\/(windows|powerShell)\w*\.long/i },
   kafka: { integration: /applications\/kafka/ },
