@@ -31,7 +31,7 @@ const WINE_FAULTS = [
   },
   {
     reason: "Wine 8 can't remove a folder while one of its files is still being closed.",
-    pattern: /loggedServers\.test\.ts › .*ENOTEMPTY/,
+    pattern: /(loggedServers|incompleteFolder)\.test\.ts › .*ENOTEMPTY/,
   },
 ];
 
