@@ -34,7 +34,7 @@ import {
   withKeyArguments,
 } from './keys';
 import { PLACEMENT_USAGE } from './placementArguments';
-import { printKeyHint, printRingState, RING_OPTIONS } from './resolveRing';
+import { printKeyHint, printRingState, RING_OPTIONS, warnOfWhatIf } from './resolveRing';
 import { resolveRingChange } from './ringAfter';
 import { readRingFileKeys } from './sources';
 
@@ -77,7 +77,13 @@ export const command = defineCommand({
   },
   async run({ key: given }, values) {
     const limit = parseLimit(values.limit);
-    const { before, after, state, poolName, saved } = await resolveRingChange(values, values.to);
+    const { to } = values;
+    const { before, after, state, poolName, saved, savedAfter } = await resolveRingChange(
+      values,
+      to,
+    );
+    if (to !== undefined) warnOfWhatIf(saved, savedAfter);
+
     const input = withKeyArguments(values, given);
     warnOfIgnoredInput(input);
     const keys = input.keys ?? (await readRingFileKeys(saved?.keys, values));

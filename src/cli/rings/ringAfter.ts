@@ -21,6 +21,8 @@ interface Comparison {
   readonly poolName?: string | undefined;
   /** The settings in the ring file before the change. */
   readonly saved: RingSettings | undefined;
+  /** The settings in the ring file that `--to` names. */
+  readonly savedAfter?: RingSettings | undefined;
 }
 
 /**
@@ -82,7 +84,8 @@ export async function resolveRingChange(
     { ...(saved ? values : withoutZnode), pool: to },
     poolName,
   );
-  return compareWith(later.placement, later.facts, combineStates(state, later.state));
+  const compared = compareWith(later.placement, later.facts, combineStates(state, later.state));
+  return { ...compared, savedAfter: later.saved };
 }
 
 /** A comparison is only as certain as the less certain of its rings. */

@@ -157,6 +157,16 @@ it.each([['shares'], ['place', 'user:42']])(
   },
 );
 
+it('says that move --to leaves out the what-if of either ring file', async () => {
+  const members = { servers: [{ address: 'a:1' }, { address: 'b:1' }] };
+  const real = save('real.zkring.json', { members });
+  const changed = save('if.zkring.json', { members, whatIf: { removed: ['a:1'] } });
+  const move = async (...flags: string[]) => (await ring('move', '--pool', ...flags)).stderr;
+  expect(await move(changed)).not.toContain('what-if is not applied');
+  expect(await move(changed, '--to', real)).toContain('what-if is not applied');
+  expect(await move(real, '--to', changed)).toContain('what-if is not applied');
+});
+
 it('connects to an address only if the command line names it', async () => {
   const file = save('b.zkring.json', { members: { connection: 'localhost', path: ORDERS } });
   expect((await ring('shares', '--pool', file)).stderr).toContain('not a saved connection');
