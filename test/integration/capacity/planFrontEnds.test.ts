@@ -98,7 +98,12 @@ class Project {
   };
 }
 
-const EXIT_CODES: Readonly<Record<string, number>> = { current: 0, none: 2, unknown: 2 };
+const EXIT_CODES: Readonly<Record<string, number>> = {
+  current: 0,
+  none: 2,
+  unknown: 2,
+  refused: 2,
+};
 const OTHER = 'plans/b.zkplan.json';
 const SHARED = { configFolder: '../deploy' };
 
