@@ -28,3 +28,10 @@ export function errorWithCode(code: string, message: string): Error {
 export function isAbort(error: unknown): boolean {
   return error instanceof Error && error.name === 'AbortError';
 }
+
+/** Returns a rejection handler that turns the given Node.js codes into undefined, and rethrows others. */
+export const ignoreCodes =
+  (...codes: string[]) =>
+  (error: unknown): undefined => {
+    if (!codes.includes(String(codeOf(error)))) throw error;
+  };

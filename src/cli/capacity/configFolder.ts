@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { messageOf } from '../../base/assert';
+import { ignoreCodes, messageOf } from '../../base/assert';
 import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { decodeTextFile, detectEncoding } from '../../domain/common/textFile';
@@ -12,6 +12,7 @@ const MAX_BYTES = 4 << 20;
 /**
  * Reads the given files of a plan, skipping any that don't exist.
  * @throws `UserError` if a path leads outside the folder, or to something that isn't a config file
+ * @throws the file system's error if it can't say whether a file exists
  */
 export async function readConfigFiles(
   folder: string,
@@ -26,7 +27,7 @@ export async function readConfigFiles(
     }
 
     const at = join(folder, path);
-    const found = await stat(at).catch(() => undefined);
+    const found = await stat(at).catch(ignoreCodes('ENOENT', 'ENOTDIR'));
     if (found === undefined) continue;
     if (!found.isFile() || found.size > MAX_BYTES) {
       throw new UserError(l10n.t('{0} already exists and is not a configuration file', path));

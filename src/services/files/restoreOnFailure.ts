@@ -1,6 +1,6 @@
 import { chmod, mkdir, realpath, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { codeOf } from '../../base/assert';
+import { ignoreCodes } from '../../base/assert';
 import { readFileUpTo } from '../../zk/transport/limitedInput';
 import { moveIntoPlace, temporaryPath, writeFileAtomically } from './privateFile';
 
@@ -63,14 +63,14 @@ export function writeAllOrNone(files: readonly { path: string; text: string }[])
 
 /** Returns undefined if the file doesn't exist. */
 async function backUp(file: string): Promise<Backup | undefined> {
-  const path = await realpath(file).catch(ignore('ENOENT'));
+  const path = await realpath(file).catch(ignoreCodes('ENOENT'));
   if (path === undefined) return undefined;
 
   const { size, mode } = await stat(path);
   const bytes = await readFileUpTo(path, size);
   const copy = temporaryPath(path);
   const copied = writeFileAtomically(copy, bytes).then(() => copy);
-  return { path, bytes, mode, copy: await copied.catch(ignore('EACCES', 'EPERM', 'EROFS')) };
+  return { path, bytes, mode, copy: await copied.catch(ignoreCodes('EACCES', 'EPERM', 'EROFS')) };
 }
 
 async function restore({ path, bytes, mode, copy }: Backup): Promise<void> {
@@ -87,9 +87,3 @@ async function restore({ path, bytes, mode, copy }: Backup): Promise<void> {
     await chmod(path, mode);
   }
 }
-
-const ignore =
-  (...codes: string[]) =>
-  (error: unknown): undefined => {
-    if (!codes.includes(String(codeOf(error)))) throw error;
-  };
