@@ -82,6 +82,7 @@ describe('signing in', { tags: 'ssh' }, () => {
     await workbench.type('new', 'Control+A');
     await page.keyboard.press('Control+S');
     await page.getByRole('button', { name: 'Retry' }).click();
+    await workbench.quickInput.pick('Save to Local');
     await workbench.quickInput.confirm();
     await enter('Sign In to Local (signed in as sasl:kafka)', 'solr', 'solr-secret');
     await expect.poll(async () => String((await kazoo.get('/guarded')).data)).toBe('new');

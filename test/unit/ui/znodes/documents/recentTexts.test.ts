@@ -92,13 +92,31 @@ describe('after a failed save, the text as typed', () => {
   test.each<[string, string[], string]>([
     ['is what the user tried to save', [], 'ab  '],
     ['still excludes the inserted newline after an edit', ['abc\n'], 'abc'],
-    ['keeps a newline that the user typed again', ['ab', 'ab\n'], 'ab\n'],
-    ['keeps the newlines of a new last line', ['ab\nc', 'ab\nc\n'], 'ab\nc\n'],
+    ['keeps a newline that the user typed again', ['ab', 'ab\n'], 'ab  \n'],
+    ['keeps the newlines of a new last line', ['ab\nc', 'ab\nc\n'], 'ab  \nc\n'],
   ])('%s', (_, edits, expected) => {
     const recent = after('a', 'ab  ', 'ab', 'ab\n');
     recent.onAttempt('ab  ');
     for (const text of edits) recent.onChange(text, 0);
     expect(recent.asTyped({ ...NOTHING, finalLineEnd: true }, 10_000)).toBe(expected);
+  });
+});
+
+describe('after a refused save has trimmed the text, the next one', () => {
+  test.each([
+    ['restores the lines that are unchanged', 'a \nb\nc\t', 'a\nb2\nc', 'a \nb2\nc\t'],
+    ['restores a line that was edited elsewhere', 'a=1; \nb', 'a=2;\nb', 'a=2; \nb'],
+    ['adds nothing after new text', 'a=1 \nb', 'a=11\nb', 'a=11\nb'],
+    ['tells equal lines apart', 'a \nb\na\nc', 'b\na\nc', 'b\na\nc'],
+    ['restores a blank line', 'a\n  \nb', 'new\na\n\nb', 'new\na\n  \nb'],
+    ['keeps CRLF', 'a \r\nb', 'a\r\nb2', 'a \r\nb2'],
+    ['restores the final newlines', 'a\n\n\n', 'a2\n', 'a2\n\n\n'],
+    ['restores the spaces after a new final newline', 'a \nb', 'a\nb\n', 'a \nb\n'],
+  ])('%s', (_, typed, edited, expected) => {
+    const recent = after(typed, typed.replace(/[ \t]+$/gm, '').replace(/\n+$/, '\n'));
+    recent.onAttempt(typed);
+    recent.onChange(edited);
+    expect(recent.asTyped(NOTHING)).toBe(expected);
   });
 });
 
