@@ -37,6 +37,29 @@ jobs:
           path: test/output/
           overwrite: true
 
+  # The README's two commands on a new machine, where nothing is pinned or in English.
+  latest:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    container:
+      image: node:trixie
+      options: --init --shm-size=2g
+    env:
+      LANG: zh_CN.UTF-8
+      TZ: Asia/Shanghai
+    steps:
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
+        with:
+          persist-credentials: false
+      - name: Install the latest npm and a Chinese locale
+        run: |
+          npm install --global npm@latest
+          apt-get update
+          apt-get install -y --no-install-recommends locales
+          localedef -i zh_CN -f UTF-8 zh_CN.UTF-8
+      - run: scripts/start/smokeTest.sh
+      - run: npm test
+
   package:
     runs-on: ubuntu-latest
     timeout-minutes: 15

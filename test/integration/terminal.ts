@@ -15,7 +15,6 @@ export class Terminal {
       ...process.env,
       SHELL: '/bin/sh',
       TERM: 'xterm',
-      LC_ALL: 'C.UTF-8',
       ...options.env,
     };
     const args = ['-qfec', `stty cols 200 rows 50; ${line}`, '/dev/null'];

@@ -17,7 +17,7 @@ export interface Outcome {
 /** Runs `zkw` in a child process and waits for it to exit. */
 export function zkw(args: readonly string[], env: Record<string, string> = {}): Promise<Outcome> {
   return new Promise((resolve) => {
-    const options = { env: { ...process.env, LC_ALL: 'C', ...env }, maxBuffer: 64 << 20 };
+    const options = { env: { ...process.env, ...env }, maxBuffer: 64 << 20 };
     const child = execFile(process.execPath, [program, ...args], options, (_, stdout, stderr) => {
       resolve({ code: child.exitCode ?? -1, stdout, stderr });
     });
@@ -26,10 +26,7 @@ export function zkw(args: readonly string[], env: Record<string, string> = {}): 
 
 /** Starts `zkw` with the given streams. Unlike `zkwInShell`, this also works on Windows. */
 export function spawnZkw(args: readonly string[], stdio: StdioOptions): ChildProcess {
-  return spawn(process.execPath, [program, ...args], {
-    env: { ...process.env, LC_ALL: 'C' },
-    stdio,
-  });
+  return spawn(process.execPath, [program, ...args], { stdio });
 }
 
 /** Runs `zkw` in this process, which is faster. Nothing else may print while it runs. */

@@ -20,7 +20,7 @@ const WIPES = /version-2|empty data folders|other data/;
  * @param interruptAt the output at which that user presses Ctrl+C
  */
 async function runAsNewUser(site: Site, args: readonly string[], interruptAt?: RegExp) {
-  const env = { ...process.env, LC_ALL: 'C', ...(await site.newUser()) };
+  const env = { ...process.env, ...(await site.newUser()) };
   const child = spawn(process.execPath, [program, ...args], { env });
   let text = '';
   for (const stream of [child.stdout, child.stderr]) {

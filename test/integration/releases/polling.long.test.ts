@@ -14,9 +14,7 @@ const WAIT = { timeout: 120_000 };
 
 /** Starts `zkw watch`. Its output fills in as it runs, and `code` is set when it ends. */
 function watch(server: ZkServer, ...args: string[]) {
-  const child = spawn(process.execPath, [program, 'watch', server.connectString, ...args], {
-    env: { ...process.env, LC_ALL: 'C' },
-  });
+  const child = spawn(process.execPath, [program, 'watch', server.connectString, ...args]);
   onTestFinished(() => void child.kill());
   const run = { lines: [] as string[], stderr: '', code: null as number | null };
   createInterface(child.stdout).on('line', (line) => run.lines.push(line));

@@ -131,7 +131,7 @@ export const TASKS: Readonly<Record<string, Task>> = {
     const client = new Client({ name: 'test', version: '1' });
     onTestFinished(() => client.close());
     const args = [program, 'mcp', address, '--allow', 'values'];
-    const env = { ...process.env, LC_ALL: 'C' };
+    const env = process.env as Record<string, string>;
     await client.connect(
       new StdioClientTransport({ command: process.execPath, args, env, stderr: 'ignore' }),
     );

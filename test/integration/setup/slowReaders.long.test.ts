@@ -8,9 +8,7 @@ import { bytes, connected, path } from '../engineSupport';
 import { program } from '../zkwProcess';
 
 function start(...args: string[]) {
-  const child = spawn(process.execPath, [program, ...args], {
-    env: { ...process.env, LC_ALL: 'C' },
-  });
+  const child = spawn(process.execPath, [program, ...args]);
   onTestFinished(() => void child.kill('SIGKILL'));
   return child;
 }

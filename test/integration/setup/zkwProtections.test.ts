@@ -25,7 +25,7 @@ beforeEach(async () => {
 async function run(args: readonly string[], env: Record<string, string> = {}) {
   const child = spawn(process.execPath, ['--max-old-space-size=128', program, ...args], {
     cwd: repository,
-    env: { ...process.env, LC_ALL: 'C', HOME: home, ...env },
+    env: { ...process.env, HOME: home, ...env },
   });
   onTestFinished(() => void child.kill('SIGKILL'));
   const [stdout, stderr] = await Promise.all([

@@ -185,7 +185,7 @@ describe('zkw', () => {
       await symlink(join(appRoot, 'node_modules/kerberos'), file(`${packageFolder}/kerberos`));
     }
 
-    const env = { ...process.env, LC_ALL: 'C', NODE_PATH: '' };
+    const env = { ...process.env, NODE_PATH: '' };
     return () => run(process.execPath, [file('prefix/bin/zkw'), ...args()], { env });
   }
 

@@ -112,7 +112,7 @@ afterAll(async () => {
  *   survive
  */
 function startWriter(args: readonly string[], root: ZPath, onPlanned: () => void) {
-  const env = { ...process.env, LC_ALL: 'C', XDG_STATE_HOME: join(folder, root) };
+  const env = { ...process.env, XDG_STATE_HOME: join(folder, root) };
   const child = spawn(process.execPath, args, { env });
   child.stdout.once('data', onPlanned);
   let stderr = '';
