@@ -1,15 +1,29 @@
 // @ts-check
+/** User settings for a window as a desktop user has it, but off the network. Add nothing else. */
+export const DEFAULT_WINDOW = {
+  // VS Code for the Web auto-saves after one second by default.
+  'files.autoSave': 'off',
+  'extensions.autoCheckUpdates': false,
+  'extensions.autoUpdate': false,
+  'workbench.enableExperiments': false,
+  'telemetry.telemetryLevel': 'off',
+  'update.mode': 'none',
+  // Unlike a desktop's, this window is remote, and would forward the ports that tests open.
+  'remote.autoForwardPorts': false,
+  // Without this, VS Code lists the sockets of all processes every two seconds.
+  'remote.autoForwardPortsSource': 'output',
+};
+
 /**
  * User settings for a window that shows only the extension: no welcome pages, chat, animations or
  * network requests. Each entry suppresses something in VS Code 1.139.
  */
 export const CLEAN_WINDOW = {
+  ...DEFAULT_WINDOW,
   'workbench.startupEditor': 'none',
   'workbench.tips.enabled': false,
   'chat.disableAIFeatures': true,
   'workbench.secondarySideBar.defaultVisibility': 'hidden',
-  // VS Code for the Web auto-saves after one second by default.
-  'files.autoSave': 'off',
   'workbench.reduceMotion': 'on',
   'window.commandCenter': false,
   'workbench.layoutControl.enabled': false,
@@ -22,18 +36,9 @@ export const CLEAN_WINDOW = {
   // Open untrusted workspaces without a prompt. The banner and status bar still show Restricted
   // Mode.
   'security.workspace.trust.startupPrompt': 'never',
-  // Ports that tests open would raise notifications.
-  'remote.autoForwardPorts': false,
-  // Without this, VS Code lists the sockets of all processes every two seconds.
-  'remote.autoForwardPortsSource': 'output',
-  'extensions.autoCheckUpdates': false,
-  'extensions.autoUpdate': false,
   'extensions.ignoreRecommendations': true,
   // All extensions run on the server, so a web worker extension host would be unused.
   'extensions.webWorker': false,
-  'workbench.enableExperiments': false,
-  'telemetry.telemetryLevel': 'off',
-  'update.mode': 'none',
   'git.enabled': false,
   'git.openRepositoryInParentFolders': 'never',
 };
