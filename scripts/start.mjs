@@ -10,15 +10,15 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { guard } from '../test/tools/guard.mjs';
 import { requireSupportedNode } from '../test/tools/nodeVersion.mjs';
+import { supervise } from '../test/tools/supervise.mjs';
 
 const run = promisify(execFile);
 const PROJECT = resolve(fileURLToPath(new URL('../', import.meta.url)));
 const STARTED = Date.now();
-const CLEANUP_MS = 3_000;
 
 /** @typedef {import('./start/lifetime.mjs').Lifetime} Lifetime */
 /** @typedef {import('./start/arguments.mjs').StartArguments} StartArguments */
@@ -32,6 +32,7 @@ const CLEANUP_MS = 3_000;
  */
 async function main(argv) {
   requireSupportedNode();
+  await supervise();
   const { parseStartArguments, USAGE, UsageError } = await import('./start/arguments.mjs');
   const { Lifetime } = await import('./start/lifetime.mjs');
   let args;
@@ -49,7 +50,8 @@ async function main(argv) {
   }
 
   const folder = await mkdtemp(join(tmpdir(), 'zkw-start-'));
-  const lifetime = new Lifetime(folder);
+  guard({ folder });
+  const lifetime = new Lifetime();
   lifetime.own(() => rm(folder, { recursive: true, force: true, maxRetries: 5 }));
   const starting = start(args, folder, lifetime);
   try {
@@ -61,8 +63,6 @@ async function main(argv) {
     return 1;
   } finally {
     await lifetime.end();
-    // Give an interrupted install time to clean up.
-    await Promise.race([starting.catch(() => {}), sleep(CLEANUP_MS)]);
   }
 }
 
@@ -124,7 +124,6 @@ async function startSandbox(built, churn, lifetime) {
   await built;
   const { startSandbox } = await import('./start/program.mjs');
   const sandbox = await step('the sample is running', () => startSandbox(churn));
-  if (sandbox.pid !== undefined) lifetime.guard(sandbox.pid);
   lifetime.own(sandbox.stop);
   return sandbox;
 }
@@ -189,7 +188,6 @@ async function browserWindow({ lifetime, folder, ...options }) {
     ...options,
     env: process.platform === 'linux' ? temporary : {},
   }).catch(suggestDesktop);
-  lifetime.guard(workbench.pid);
   lifetime.own(workbench.stop);
   const failed = workbench.exited.then(() =>
     suggestDesktop(new Error(`VS Code has exited; its log is ${workbench.logFile}.`)),

@@ -7,10 +7,10 @@ import { fileURLToPath } from 'node:url';
 const DIST = fileURLToPath(new URL('../../dist/', import.meta.url));
 const STOP_MS = 3_000;
 
-/** @typedef {{ pid: number | undefined, stop: () => Promise<void> }} Program */
+/** @typedef {{ stop: () => Promise<void> }} Program */
 
 /**
- * Starts `zkw sandbox` with the sample data, in its own process group.
+ * Starts `zkw sandbox` with the sample data.
  * @param {boolean} churn whether sample members keep joining and leaving
  * @returns {Promise<Program & { connectString: string }>} resolves once it is listening
  */
@@ -38,17 +38,11 @@ export async function startSample(connectString, churn) {
 
 /** @param {string[]} args a program in `dist/` and its arguments */
 function start([file = '', ...args]) {
-  const child = spawn(process.execPath, [DIST + file, ...args], {
-    // This keeps Ctrl-C from reaching the child, which we stop ourselves. Windows has no guard
-    // (see lifetime.mjs), but ends an attached child with its parent.
-    detached: process.platform !== 'win32',
-    stdio: ['pipe', 'pipe', 'pipe'],
-  });
+  const child = spawn(process.execPath, [DIST + file, ...args]);
   let errorMessage = '';
   child.stderr.on('data', (data) => (errorMessage += data));
   const exited = new Promise((resolve) => child.once('close', resolve).once('error', resolve));
   return {
-    pid: child.pid,
     /**
      * @param {RegExp} wanted
      * @param {string} failure

@@ -6,6 +6,7 @@
 import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { guard } from './guard.mjs';
 
 const PROJECT = fileURLToPath(new URL('../../', import.meta.url));
 const MARKER = 'complete.json';
@@ -27,6 +28,7 @@ export async function cached(name, recipe, what, build) {
   const started = Date.now();
   await mkdir(root, { recursive: true });
   const temporary = await mkdtemp(join(root, `installing-${name}-`));
+  const release = guard({ folder: temporary });
   try {
     await build(temporary);
     await writeFile(join(temporary, MARKER), recipe);
@@ -37,6 +39,7 @@ export async function cached(name, recipe, what, build) {
     });
   } finally {
     await rm(temporary, { recursive: true, force: true });
+    release();
   }
 
   const seconds = Math.round((Date.now() - started) / 1000);

@@ -1,7 +1,7 @@
 // @ts-check
 /** Finds or installs programs, and describes those that stay missing. */
 
-import { canInstall, installPackages } from './debian.mjs';
+import { canInstall, installPackages, waitForEarlierInstall } from './debian.mjs';
 import { PROGRAMS } from './programs.mjs';
 
 /** @typedef {import('./programs.mjs').ProgramName} ProgramName */
@@ -35,16 +35,40 @@ export async function provide(names) {
 
 /** Like `provide`, but rejects if a program stays missing. @param {readonly ProgramName[]} names */
 export async function requirePrograms(names) {
-  const [first] = Object.entries(await provide(names));
-  if (first) throw new Error(`${first[0]} is missing: ${first[1]}`);
+  const missing = await provide(names);
+  const [first] = Object.entries(missing);
+  if (!first) return;
+
+  const install = describeInstall(Object.keys(missing));
+  throw new Error([`${first[0]} is missing: ${first[1]}`, ...install].join('\n'));
+}
+
+/**
+ * Gives one command that installs these programs, or nothing if Debian has none of them.
+ * @param {readonly string[]} names
+ * @returns {string[]}
+ */
+export function describeInstall(names) {
+  const packages = listPackages(names).join(' ');
+  if (!packages || process.platform === 'win32') return [];
+
+  const command = `sudo apt-get update && sudo apt-get install --no-install-recommends ${packages}`;
+  return [`To install what is missing on Debian:\n  ${command}`];
+}
+
+/** @param {readonly string[]} names */
+function listPackages(names) {
+  const wanted = Object.entries(programs).filter(([name]) => names.includes(name));
+  return [...new Set(wanted.flatMap(([, { debian }]) => debian?.split(' ') ?? []))];
 }
 
 /** @param {readonly ProgramName[]} names */
 async function installMissing(names) {
+  if (names.length > 0) await waitForEarlierInstall();
+
   const advice = await Promise.all(names.map(check));
-  const missing = names.filter((_, at) => advice[at]);
-  const packages = missing.flatMap((name) => programs[name].debian?.split(' ') ?? []);
-  if (packages.length > 0) await installPackages([...new Set(packages)]);
+  const packages = listPackages(names.filter((_, at) => advice[at]));
+  if (packages.length > 0) await installPackages(packages);
 }
 
 /** Returns how to get a program, or undefined if it is there. @param {ProgramName} name */
@@ -53,7 +77,7 @@ function check(name) {
   if (process.platform === 'win32') return Promise.resolve('run these tests in WSL');
 
   const { find, debian, hint } = programs[name];
-  const ways = [hint, debian && `apt-get install ${debian}`].filter(Boolean).join(', or ');
+  const ways = [debian && 'install it', hint].filter(Boolean).join(', or ');
   return find().then(
     () => undefined,
     // An error with a cause is a failed download, which installing something wouldn't fix.

@@ -12,10 +12,10 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { killGroup, killOnExit } from './group.mjs';
+import { guard, killGroup } from '../guard.mjs';
 import { ensureHost } from './install.mjs';
 import { installPackage, placeExtensions } from './package.mjs';
-import { CLEAN_WINDOW } from './settings.mjs';
+import { CLEAN_WINDOW, DEFAULT_WINDOW } from './settings.mjs';
 import { workbenchUrl } from './url.mjs';
 import { HOSTS } from './versions.mjs';
 
@@ -36,6 +36,8 @@ const NO_GALLERY = { EXTENSIONS_GALLERY: '{"serviceUrl":""}' };
  * @property {string} [vsix] a packaged extension to install first
  * @property {string} [workspace] a folder or a `.code-workspace` file; omit for an empty window
  * @property {Record<string, unknown>} [settings] user settings on top of {@link CLEAN_WINDOW}
+ * @property {boolean} [usesDefaults] starts from {@link DEFAULT_WINDOW} instead, and adds the
+ *   built-in extensions that other windows leave out, such as Git
  * @property {boolean} [trusted] false opens the workspace in restricted mode
  * @property {string} [extensionTestsPath] a module whose `run()` the extension host calls
  * @property {Readonly<Record<string, string | undefined>>} [env] more variables for the extension
@@ -67,10 +69,17 @@ export async function startWorkbench(options) {
   await mkdir(userFolder, { recursive: true, mode: 0o700 });
   const token = randomUUID();
   await writeFile(join(dataDir, TOKEN_FILE), token, { mode: 0o600 });
-  const settings = { ...CLEAN_WINDOW, ...options.settings };
+  const settings = {
+    ...(options.usesDefaults ? DEFAULT_WINDOW : CLEAN_WINDOW),
+    ...options.settings,
+  };
   await writeFile(join(userFolder, 'settings.json'), JSON.stringify(settings, null, 2));
+  const extensions = [
+    ...(options.installedPaths ?? []),
+    ...(options.usesDefaults ? host.optionalExtensions : []),
+  ];
+  if (extensions.length > 0) await placeExtensions(dataDir, extensions);
   if (options.vsix) await installPackage(host, dataDir, options.vsix);
-  if (options.installedPaths) await placeExtensions(dataDir, options.installedPaths);
 
   const args = [host.serverMain, ...flags(dataDir, options)];
   // This flag lets a release build of VS Code load a development extension, but hides
@@ -84,7 +93,7 @@ export async function startWorkbench(options) {
     env: { ...cleanEnvironment(), ...NO_GALLERY, ...options.env },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  const release = killOnExit(child);
+  const release = guard({ group: child.pid });
   /** @type {Promise<void>} */
   const exited = new Promise((resolve) => {
     child.once('exit', () => resolve()).once('error', () => resolve());
