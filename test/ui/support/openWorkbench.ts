@@ -31,6 +31,10 @@ export interface OpenOptions {
   /** Defaults to `ZKW_VSCODE`, or to `newest` if that is unset. */
   readonly version?: 'newest' | 'oldest';
   readonly settings?: Readonly<Record<string, unknown>>;
+  /** Leaves VS Code's settings and built-in extensions as users have them, with chat and Git. */
+  readonly usesDefaults?: boolean;
+  /** Folders of more extensions to install. */
+  readonly otherExtensions?: readonly string[];
   /** Workspace folder, which tests modify in place. Defaults to a copy of the sample workspace. */
   readonly workspace?: string;
   readonly theme?: ThemeName;
@@ -43,6 +47,8 @@ export interface OpenOptions {
   readonly start?: typeof startWorkbench;
   /** Extra environment variables for the extension host. */
   readonly env?: Readonly<Record<string, string>>;
+  /** Runs in each frame before its own scripts. */
+  readonly initScript?: string;
   readonly viewport?: { readonly width: number; readonly height: number };
   readonly deviceScaleFactor?: number;
   /** If false, the window is painted only for {@link Workbench.screenshot}. */
@@ -64,6 +70,8 @@ export async function openWorkbench(options: OpenOptions = {}): Promise<Workbenc
   const noTooltips = { 'workbench.hover.delay': 1_000_000 };
   // Rounded corners on workbench parts use half of the compositor's time.
   const square = { 'window.density.layout': 'compact' };
+  const { usesDefaults = false, otherExtensions = [] } = options;
+  const testSettings = { ...theme, ...noTooltips, ...square, ...NO_SHELL_PROFILE };
   const folder = await mkdtemp(join(tmpdir(), 'zkw-ui-'));
   const cleanups: (() => Promise<unknown>)[] = [
     () => rm(folder, { recursive: true, force: true, maxRetries: 5 }),
@@ -77,9 +85,11 @@ export async function openWorkbench(options: OpenOptions = {}): Promise<Workbenc
     const server = await (options.start ?? startWorkbench)({
       version,
       // In development mode, the newest VS Code would show no pop-ups.
-      ...(options.vsix ? { vsix: options.vsix } : { installedPaths: [extensionPath] }),
+      installedPaths: options.vsix ? otherExtensions : [extensionPath, ...otherExtensions],
+      ...(options.vsix && { vsix: options.vsix }),
+      usesDefaults,
       workspace,
-      settings: { ...theme, ...noTooltips, ...square, ...NO_SHELL_PROFILE, ...options.settings },
+      settings: { ...(!usesDefaults && testSettings), ...options.settings },
       trusted: options.trusted ?? true,
       env: options.env ?? {},
     });
@@ -95,6 +105,7 @@ export async function openWorkbench(options: OpenOptions = {}): Promise<Workbenc
     // On a busy machine the extension host can start 20 s after the extension's icon appears.
     page.setDefaultTimeout(30_000);
     if (options.protectsMenus ?? true) await page.addInitScript(KEEP_FOCUS_IN_OVERLAYS);
+    if (options.initScript) await page.addInitScript(options.initScript);
 
     const language = JSON.stringify(options.language);
     if (language) await page.addInitScript(`globalThis._VSCODE_NLS_LANGUAGE = ${language}`);
