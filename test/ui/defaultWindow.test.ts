@@ -40,8 +40,9 @@ describe('VS Code with its default settings, in a Git repository', { tags: 'defa
       ],
       data: async (client) => {
         await client.create('/pool', '{"size":40}');
-        for (const i of [1, 2])
+        for (const i of [1, 2]) {
           await client.create(provider(`10.0.0.${i}`), '', { makepath: true });
+        }
       },
       painted: false,
       viewport: { width: 1366, height: 768 },

@@ -1,3 +1,4 @@
+// @ts-nocheck: It uses proposed APIs, which have no published types.
 const { chat, lm, Range, TextEdit, window } = require('vscode');
 
 const MODEL = {
@@ -29,6 +30,6 @@ exports.activate = () => {
   lm.registerLanguageModelChatProvider('copilot', {
     provideLanguageModelChatInformation: () => [MODEL],
     provideLanguageModelChatResponse: async () => {},
-    provideTokenCount: async () => 1,
+    provideTokenCount: () => Promise.resolve(1),
   });
 };

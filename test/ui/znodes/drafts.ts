@@ -54,8 +54,10 @@ export const drafts = (connection: 'Local' | 'Prod', scene: () => Scene) =>
     /** Presses Ctrl+S wherever the focus is. That must be the znode's first write. */
     async function expectSaveToWrite(text: string): Promise<void> {
       await press('Control+S');
-      if (connection === 'Prod')
+      if (connection === 'Prod') {
         expect(await workbench.quickInput.confirm()).toContain('Save to Prod (production)?');
+      }
+
       await expect.poll(stored).toEqual({ text, version: 1 });
       await dirtyTab().waitFor({ state: 'detached' });
     }
