@@ -58,6 +58,11 @@ it('leaves out a dependency whose code was dropped', () => {
   expect(formatNotices([file], [file, install('b')])).not.toContain('license of b');
 });
 
+it('accepts a choice of licenses if one of them is allowed', () => {
+  const file = install('a', { license: '(BSD-3-Clause OR GPL-2.0)' });
+  expect(formatNotices([file], [file])).toContain('The license of a');
+});
+
 it.each([
   [{ license: 'GPL-3.0-only' }, {}, 'GPL-3.0-only, is not allowed'],
   [{ license: '(MIT AND LGPL-2.1)' }, {}, 'is not allowed'],
