@@ -3,7 +3,9 @@ import { ZkError } from '../api/errors';
 import type { JuteReader } from '../wire/juteReader';
 import type { JuteWriter } from '../wire/juteWriter';
 import { REPLY_HEADER_BYTES } from '../wire/protocol';
+import { Records, toJuteData, toJuteLong } from '../wire/requests';
 
+const PROTOCOL_VERSION = 0;
 /** The length of a session password, which is all zeros when requesting a new session. */
 const PASSWORD_BYTES = 16;
 
@@ -31,11 +33,17 @@ export interface ConnectReply {
 }
 
 export function writeConnectRequest(w: JuteWriter, request: ConnectRequest): void {
-  w.int(0); // protocol version
-  w.long(request.lastZxid);
-  w.int(request.timeoutMs);
-  w.long(request.session.id);
-  w.bytes(request.session.password);
+  const { lastZxid, timeoutMs, session } = request;
+  w.record(
+    new Records.ConnectRequest(
+      PROTOCOL_VERSION,
+      toJuteLong(lastZxid),
+      timeoutMs,
+      toJuteLong(session.id),
+      toJuteData(session.password),
+    ),
+  );
+  // The package's record predates this field.
   w.bool(request.readOnly);
 }
 
@@ -47,7 +55,9 @@ export function readConnectReply(r: JuteReader): ConnectReply {
   if (r.remaining === REPLY_HEADER_BYTES) throw readRefusal(r);
 
   const version = r.int();
-  if (version !== 0) throw new ZkError('MarshallingError', `protocol version ${version}`);
+  if (version !== PROTOCOL_VERSION) {
+    throw new ZkError('MarshallingError', `protocol version ${version}`);
+  }
 
   const timeoutMs = r.int();
   const session = { id: r.long(), password: r.bytes() };
@@ -64,9 +74,7 @@ function readRefusal(r: JuteReader): ZkError {
   return ZkError.fromServer(r.int(), 'connect');
 }
 
-/** Writes an `AuthPacket` (zookeeper.jute). */
+/** Writes an `AuthPacket` (zookeeper.jute). Servers ignore its type. */
 export function writeAuth(w: JuteWriter, { scheme, auth }: Credential): void {
-  w.int(0); // type, unused
-  w.string(scheme);
-  w.bytes(auth);
+  w.record(new Records.AuthPacket(0, scheme, toJuteData(auth)));
 }

@@ -1,6 +1,7 @@
 import type { Credential, SignIn } from '../api/clientOptions';
 import { ZkError } from '../api/errors';
 import { OpCode } from '../wire/protocol';
+import { Records, toJuteLong } from '../wire/requests';
 import type { Capabilities } from './capabilities';
 import { writeAuth } from './handshake';
 import { atRoot, type Operation } from './operation';
@@ -159,8 +160,11 @@ const setWatches: Operation<RewatchArgs, void> = {
   opCode: OpCode.setWatches,
   name: 'setWatches',
   write(w, { lastZxid, lists }) {
-    w.long(lastZxid);
-    for (const name of LISTS.slice(0, 3)) w.vector(lists[name], (path) => w.path(path));
+    const resolve = (paths: readonly string[]): string[] => paths.map((path) => w.resolve(path));
+    const { data, exist, child } = lists;
+    w.record(
+      new Records.SetWatches(toJuteLong(lastZxid), resolve(data), resolve(exist), resolve(child)),
+    );
   },
   read() {},
 };

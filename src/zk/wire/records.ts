@@ -1,7 +1,6 @@
 import type { AclEntry } from '../../domain/znodes/acl';
 import type { ZnodeStat } from '../../domain/znodes/stat';
 import type { JuteReader } from './juteReader';
-import type { JuteWriter } from './juteWriter';
 
 /** The minimum encoded sizes of an ACL entry (permissions plus two strings) and of a string. */
 const MINIMUM_ACL_BYTES = 12;
@@ -40,14 +39,6 @@ export function readStat(r: JuteReader): ZnodeStat {
 
 function reuseIfEqual(known: bigint, value: bigint): bigint {
   return value === known ? known : value;
-}
-
-export function writeAclEntries(w: JuteWriter, acl: readonly AclEntry[]): void {
-  w.vector(acl, (entry) => {
-    w.int(entry.permissions);
-    w.string(entry.scheme);
-    w.string(entry.id);
-  });
 }
 
 export function readAclEntries(r: JuteReader): AclEntry[] {
