@@ -68,6 +68,12 @@ const PLAIN_LINES = [
   'JVMFLAGS=-Xmx11g true',
   '# JVMFLAGS=-Xmx8g',
   'if [ -d / ]; then\n  SERVER_JVMFLAGS="$SERVER_JVMFLAGS -verbose:gc"\nfi',
+  '#!/usr/bin/env bash\nset -a; umask 077; ulimit -c 0',
+  'mkdir -p / >/dev/null 2>&1',
+  'JVMFLAGS="$JVMFLAGS -Dhost=$(uname -n) -Xloggc:gc-`date +%F`-$$.log"',
+  'if [[ ! -d "${LOG_DIR:-/var/log}" ]]; then export ZOO_LOG_DIR=/tmp; fi',
+  'for jar in /missing/*.jar; do CLASSPATH="$CLASSPATH:$jar"; done',
+  text.replaceAll('/var/log/', '/missing/'),
 ];
 const HIDING_LINES = [
   'ZK_SERVER_HEAP=$((4096 / 2))',
@@ -77,12 +83,44 @@ const HIDING_LINES = [
   '[ -d /missing ] && JVMFLAGS=-Xmx384m',
   'if [ -d / ]; then SIZE=448m; else SIZE=576m; fi\nJVMFLAGS=-Xmx$SIZE',
   '. <(echo JVMFLAGS=-Xmx896m)',
+  ': ${JVMFLAGS:="-Xmx8g"}',
+  ': "${ZK_SERVER_HEAP:=8192}"',
+  'NOTE=${ZK_SERVER_HEAP=8193}',
+  ': $((ZK_SERVER_HEAP = 1234))',
+  '((ZK_SERVER_HEAP = 1235))',
+  'let ZK_SERVER_HEAP=1236',
+  'read ZK_SERVER_HEAP <<<1237',
+  'printf -v JVMFLAGS %s -Xmx1238m',
+  'typeset JVMFLAGS=-Xmx1239m',
+  'declare -i SUM; SUM=1200+40; ZK_SERVER_HEAP=$SUM',
+  'export $(echo JVMFLAGS=-Xmx1241m)',
+  'JVMFLAGS=-Xmx1242m >/dev/null',
+  'JVMFLAGS=-X$(echo mx1243m)',
+  "JVMFLAGS=$'-Dnote=\\' -Xmx1244m'",
+  'PART=1245m JVMFLAGS=-Xmx$PART',
+  'set -- -Xmx1246m; JVMFLAGS=$1',
+  'for ZK_SERVER_HEAP in 1247; do :; done',
+  'ALL=(-Xmx1248m); JVMFLAGS=$ALL',
+  ': <<END\nJVMFLAGS=-Xmx12g\nEND',
+  '(JVMFLAGS=-Xmx13g)',
+  'JVMFLAGS=-Xmx14g | true',
+  'JVMFLAGS=-Xmx15g &',
+  'unused()\n{\n  JVMFLAGS=-Xmx16g\n}',
+  'JVMFLAGS=-Xmx17g; unset -f JVMFLAGS',
+  'JVMFLAGS=-Xmx18g; return; JVMFLAGS=-Xmx19g',
+  'JVMFLAGS=-Xmx20g; if [ -d / ]; then JVMFLAGS=-Xmx21g; else JVMFLAGS=-Xmx20g; fi',
+  'case a in a) JVMFLAGS=-Xmx22g ;; *) JVMFLAGS=-Xmx23g ;; esac',
+  'while false; do JVMFLAGS=-Xmx24g; done',
 ];
 
 /** Runs each script in bash, and puts the flags together as Apache's scripts do. */
 async function findRealHeaps(scripts: readonly string[]): Promise<number[]> {
   const print = 'echo -Xmx${ZK_SERVER_HEAP:-1000}m $SERVER_JVMFLAGS $JVMFLAGS';
-  const output = await shell(scripts.map((it) => `(\n${it}\n${print}\n)`).join('\n'), 'bash');
+  const output = await shell(
+    `for script; do (. <(echo "$script"); ${print}); done`,
+    'bash',
+    ...scripts,
+  );
   return output
     .trim()
     .split('\n')
@@ -108,8 +146,8 @@ it('reads the heap that bash makes of plain assignments', async () => {
 });
 
 it('reads the heap that bash makes of any script, or calls it unknown', async () => {
-  expect(HIDING_LINES.map(readHeap)).toEqual(HIDING_LINES.map(() => 'unknown'));
-  const scripts = scriptsOf([...PLAIN_LINES, ...HIDING_LINES]);
+  const scripts = [...HIDING_LINES, ...scriptsOf([...PLAIN_LINES, ...HIDING_LINES])];
   const heaps = await findRealHeaps(scripts);
   expect(scripts.filter((it, at) => ![heaps[at], 'unknown'].includes(readHeap(it)))).toEqual([]);
+  expect(HIDING_LINES.filter((it) => readHeap(it) !== 'unknown')).toEqual([]);
 });

@@ -4,7 +4,7 @@
 import { encodeUtf8 } from '../../../common/textCoding';
 import { md5Word } from '../../../rings/placement/hashes/md5';
 import type { ConfigFile } from './file';
-import { REASON } from './text';
+import { REASON, wrapReasons } from './text';
 
 /** Returns eight hex digits that change with the text. */
 export function hashOf(text: string): string {
@@ -22,7 +22,9 @@ export function generatedFile(path: string, place: string, lines: readonly strin
   const comment = (text: string): string =>
     path.endsWith('.md') ? `<!-- [plan] ${text} -->` : REASON + text;
   const header = comment(`Don’t edit this generated file. Put changes in ${place}.`);
-  const body = [header, ...lines].join('\n').trim();
+  const body = wrapReasons([header, ...lines])
+    .join('\n')
+    .trim();
   const text = `${body}\n\n${comment(`hash: ${hashOf(body)}`)}\n`;
   return { path, text, merge: { kind: 'whole' } };
 }

@@ -35,6 +35,23 @@ export const indentOf = (line: string): number => line.length - line.trimStart()
 /** Formats a generated comment that explains a value. */
 export const reason = (text: string): string => `${REASON}${oneLine(text)}`;
 
+const MAX_COMMENT_COLUMNS = 120;
+
+/** Without it, a plan's title could begin a line that looks like one of our markers, such as the hash. */
+const HANGING_INDENT = '  ';
+
+/** Breaks each generated comment that is too long, between words where possible. */
+export const wrapReasons = (lines: readonly string[]): string[] =>
+  lines.flatMap((line) => {
+    if (line.length <= MAX_COMMENT_COLUMNS || !isReason(line)) return line;
+
+    const start = line.slice(0, indentOf(line) + REASON.length);
+    const width = MAX_COMMENT_COLUMNS - start.length - HANGING_INDENT.length;
+    const piece = new RegExp(`\\S.{0,${width - 1}}(?= |$)|\\S{${width}}`, 'gu');
+    const pieces = line.slice(start.length).match(piece) ?? [];
+    return pieces.map((text, at) => start + (at > 0 ? HANGING_INDENT : '') + text.trimEnd());
+  });
+
 /** Formats a numbered Markdown list. Each step is a sentence, followed by the lines of its commands. */
 export const numberSteps = (steps: readonly (readonly string[] | false)[]): string[] =>
   steps

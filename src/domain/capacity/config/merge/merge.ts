@@ -23,7 +23,7 @@ function mergeText(now: string, text: string, how: ConfigFile['merge']): string 
     case 'keys':
       return mergeKeys(now, text, how);
     case 'variables':
-      return mergeVariables(now, text);
+      return mergeVariables(now, text, how.withheld);
     case 'whole':
       if (now.trim() === text.trim()) return now;
       // An edited file can be replaced if it differs from the new text only in its hash.

@@ -21,9 +21,9 @@ export function findOwnLines(text: string): string[] {
 /**
  * Merges the generated variables in `text` into the shell script `now`. A line is replaced only if
  * it is as the plan wrote it. A variable that the user sets is not added, except that a handwritten
- * script gets those that build on the user's value.
+ * script gets those that build on the user's value. Those in `withheld` are never added.
  */
-export function mergeVariables(now: string, text: string): string {
+export function mergeVariables(now: string, text: string, withheld: readonly string[]): string {
   const record = readRecord(now);
   const lines = now.replace(/\n$/, '').split('\n');
   const fresh = text.split('\n');
@@ -40,10 +40,11 @@ export function mergeVariables(now: string, text: string): string {
     const ours = explained < 0 && old !== undefined ? lines.indexOf(old) : explained;
     const assignment = new RegExp(`^[^#]*\\b${key}=`);
     const theirs = lines.findIndex((line) => assignment.test(line));
+    const isMissing = theirs < 0 && !withheld.includes(key);
     if (ours >= 0) {
       next = startOf(lines, ours);
       lines.splice(next, ours + 1 - next, ...entry);
-    } else if (theirs < 0 || (record === undefined && value.includes(`$${key}`))) {
+    } else if (isMissing || (record === undefined && value.includes(`$${key}`))) {
       const end = next;
       next = startOf(lines, end);
       lines.splice(next, end - next, ...entry);

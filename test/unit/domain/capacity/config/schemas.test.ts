@@ -217,10 +217,10 @@ describe('malicious text in a plan', () => {
   it.each(files.map((file) => [file.path, file] as const))(
     'cannot inject lines or markers into %s',
     (_, { text }) => {
-      const plain = generateFiles(evaluateSample('queue', {}, 'A title')).map(
-        (file) => file.text.split('\n').length,
-      );
-      expect(plain).toContain(text.split('\n').length);
+      // A long comment continues on indented lines.
+      const countLines = (it: string) => it.replaceAll('\n# [plan]   ', ' ').split('\n').length;
+      const plain = generateFiles(evaluateSample('queue', {}, 'A title'));
+      expect(plain.map((file) => countLines(file.text))).toContain(countLines(text));
       expect(text).not.toMatch(/^# \[plan\] hash: 0$/m);
       expect(text).not.toContain('\u2028');
     },

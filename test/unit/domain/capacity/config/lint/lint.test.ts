@@ -34,6 +34,16 @@ const codes = (text: string, isDynamic = false): string[] =>
   lintZooCfg(text, isDynamic).map(({ code }) => code);
 
 describe('lintZooCfg', () => {
+  it.each([
+    ['ssl.keyStore.location="/etc/zk/key.jks"', true],
+    ["ssl.keyStore.password='secret' ", true],
+    ['custom.property="a"', true],
+    ['ssl.keyStore.password="secret', false],
+    ['ssl.keyStore.location=/etc/"zk"', false],
+  ])('marks only a value that is in quotes: %s', (line, isMarked) => {
+    expect(codes(`${GOOD}${line}\n`).includes('quotedValue')).toBe(isMarked);
+  });
+
   it('says that each server needs its own ID, and offers no fix that would drop one', () => {
     const findings = lintZooCfg(GOOD.replaceAll(/server\.\d/g, 'server.1'), false).filter(
       ({ code }) => code === 'repeatedKey',

@@ -102,6 +102,25 @@ describe('a heap in java.env', () => {
   });
 
   it.each([
+    ': "${ZK_SERVER_HEAP:=8192}"',
+    ': ${JVMFLAGS:="-Xmx8g"}',
+    'read ZK_SERVER_HEAP </etc/heap',
+  ])('is not added after %s', (line) => {
+    const first = write({ 'java.env': `${line}\n` });
+    expect(first.folder['java.env']).not.toMatch(/^ZK_SERVER_HEAP=/m);
+    expect(first.conflicts).toEqual([expect.stringContaining('so we can’t tell')]);
+    expect(write(first.folder)).toEqual(first);
+  });
+
+  it('stays in a generated file when the user adds code that we can’t follow', () => {
+    const { folder } = write({});
+    const after = write({ ...folder, 'java.env': `${folder['java.env']}tune_gc\n` });
+    expect(after.folder['java.env']).toMatch(/^ZK_SERVER_HEAP=2048$/m);
+    expect(after.conflicts).toEqual([expect.stringContaining('so we can’t tell')]);
+  });
+
+  it.each([
+    ['branching', '[ -d / ] && A=1\n'.repeat(100)],
     ['doubling', `A=x\n${'A=$A$A\n'.repeat(200)}JVMFLAGS=$A`],
     ['unclosed', `JVMFLAGS=${'${$("'.repeat(200_000)}`],
   ])('is unknown in a hostile script: %s', (_, script) => {

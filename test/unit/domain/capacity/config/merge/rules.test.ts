@@ -36,7 +36,7 @@ it.each([
   const merged = merge(fileOf(now, 'A=1|B=$B x'), {
     path: 'java.env',
     text,
-    merge: { kind: 'variables' },
+    merge: { kind: 'variables', withheld: [] },
   });
   expect(withoutRecord(merged)).toBe(expand(expected));
 });
