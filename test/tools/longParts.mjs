@@ -22,6 +22,7 @@ const PARTS = {
   applications: { integration: /applications\// },
   releases: { integration: /releases\// },
   survival: { integration: /plansSurvive/ },
+  pools: { integration: /poolPrograms\.long/ },
   machine: { integration: /(orderedMachine|returningServer)\.long/ },
   pods: { integration: /(pods|scheduler|composeOverride)\.long/ },
   docker: { integration: /docker\w*\.long/i },

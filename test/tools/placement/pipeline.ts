@@ -27,7 +27,7 @@ export async function pipeline(
   for (let emptyConnections = 0; values.length < keys.length;) {
     const requests = keys.slice(values.length).map(request);
     const { values: found, rest } = await exchange(address, requests, answer);
-    values.push(...found);
+    for (const value of found) values.push(value); // Spreading could exceed the argument limit.
     emptyConnections = found.length === 0 ? emptyConnections + 1 : 0;
     if (emptyConnections === MAX_EMPTY_CONNECTIONS) {
       const end = `closed after ${values.length} of ${keys.length}`;

@@ -14,8 +14,17 @@ export interface InputChange {
 /** Applies input changes to a plan's JSON text, preserving everything else. */
 export function changeInputs(text: string, changes: readonly InputChange[]): string {
   const formattingOptions = detectFormatting(text);
-  const set = (before: string, path: FieldPath, value: unknown): string =>
-    applyEdits(before, modify(before, [...path], value, { formattingOptions }));
+  const set = (before: string, path: FieldPath, value: unknown): string => {
+    const index = path.at(-1);
+    if (value !== undefined || typeof index !== 'number') {
+      return applyEdits(before, modify(before, [...path], value, { formattingOptions }));
+    }
+
+    // jsonc-parser leaves a brace behind when it removes the last entry of a list such as `[{}, {}]`.
+    const list = valueAt(JSON.parse(before), path.slice(0, -1));
+    return Array.isArray(list) ? set(before, path.slice(0, -1), list.toSpliced(index, 1)) : before;
+  };
+
   return changes.reduce((before, { path, value, from }) => {
     const after = set(before, path, value);
     const isKnown = from !== undefined || valueAt(JSON.parse(after), ['measured']) !== undefined;

@@ -54,16 +54,17 @@ export function countSurvivors(
 export const replicaSetSize = ({ replication }: Layout): number =>
   replication.hasStandbys ? replication.copies : 1;
 
+/** Whether the system spreads each key's copies over zones, so that those must be equally large. */
+export const fillsZones = ({ hasStandbys, copies }: Replication): boolean =>
+  !hasStandbys && copies > 1;
+
 /**
  * Whether this many servers can hold equal shares. A system that spreads copies over zones gives
  * each zone the same share, however few servers it has (see Kafka's KIP-36 and KIP-1194).
  */
 export function canBalance(servers: number, layout: Layout): boolean {
   const { zones, replication } = layout;
-  if (replication.hasStandbys || replication.copies === 1) {
-    return servers % replication.copies === 0;
-  }
-
+  if (!fillsZones(replication)) return servers % replication.copies === 0;
   return servers <= zones || servers % zones === 0;
 }
 
