@@ -52,7 +52,11 @@ export interface Session {
 
 /** The part of a session that bulk reads need. */
 export type ReadSession = Pick<Session, 'client' | 'options'> & {
-  readonly createExtraClient: (connectString: string) => ZkReader;
+  readonly createExtraClient: (
+    connectString: string,
+    withPasswords: true,
+    overrides: Pick<ClientOptions, 'firstServer'>,
+  ) => ZkReader;
 };
 
 interface OpenSession extends Session {

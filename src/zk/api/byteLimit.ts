@@ -38,6 +38,17 @@ class BytesInFlight {
 
 const byClient = new WeakMap<object, BytesInFlight>();
 
+function bytesInFlightOf(client: object): BytesInFlight {
+  const inFlight = byClient.get(client) ?? new BytesInFlight();
+  byClient.set(client, inFlight);
+  return inFlight;
+}
+
+/** Counts the transfers of a client's wrapper toward that client's limit. */
+export function shareByteLimit(client: object, wrapper: object): void {
+  byClient.set(wrapper, bytesInFlightOf(client));
+}
+
 /**
  * Runs a transfer as soon as a connection has room for it. All features share that room, in order
  * of arrival. A transfer that exceeds it runs alone.
@@ -56,8 +67,7 @@ export async function withinByteLimit<T>(
 ): Promise<T> {
   if (!(bytes > SMALL_BYTES)) return transfer();
 
-  const inFlight = byClient.get(client) ?? new BytesInFlight();
-  byClient.set(client, inFlight);
+  const inFlight = bytesInFlightOf(client);
   const wholeBytes = Math.ceil(bytes);
   await inFlight.acquire(wholeBytes);
   try {

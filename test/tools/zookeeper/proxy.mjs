@@ -22,6 +22,8 @@ export class Proxy {
   /** Called for each request, after it is recorded and before it is forwarded. */
   onRequest = /** @type {(request: SeenRequest) => void} */ (() => {});
 
+  /** @type {((chunk: Buffer) => void) | undefined} */
+  #onClientData;
   /** @type {Set<ProxyLink>} */
   #links = new Set();
   /** @type {Partial<Record<Side, number>>} bytes left before the next cut */
@@ -96,6 +98,24 @@ export class Proxy {
     this.#conditions.isFrozen = true;
   }
 
+  /**
+   * Freezes once the clients have sent `byteCount` more bytes, so that their latest request doesn't
+   * reach the server. Unlike `onRequest`, it also works with TLS.
+   * @param {number} byteCount
+   * @returns {Promise<void>}
+   */
+  freezeAfter(byteCount) {
+    return new Promise((resolve) => {
+      let left = byteCount;
+      this.#onClientData = ({ length }) => {
+        if ((left -= length) > 0) return;
+        this.#onClientData = undefined;
+        this.freeze();
+        resolve();
+      };
+    });
+  }
+
   /** Resumes forwarding, starting with the data buffered while frozen. */
   resume() {
     this.#conditions.isFrozen = false;
@@ -125,6 +145,7 @@ export class Proxy {
       this.onRequest(request);
     });
     client.on('data', read);
+    client.on('data', (chunk) => this.#onClientData?.(chunk));
     const server = connect({ ...this.target, noDelay: true });
     const link = new ProxyLink(client, server, this.#conditions);
     this.#links.add(link);

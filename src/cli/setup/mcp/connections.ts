@@ -124,8 +124,8 @@ async function withSource<T>(
       session: {
         client,
         options: route,
-        createExtraClient: (servers) =>
-          createNodeClient({ ...clientOptions, connectString: servers }),
+        createExtraClient: (servers, _, overrides) =>
+          createNodeClient({ ...clientOptions, ...overrides, connectString: servers }),
       },
       usageFolder: usageFolder(await readSavedConnections()),
       getSampler: () =>

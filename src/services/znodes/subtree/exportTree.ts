@@ -6,6 +6,7 @@ import { parsePath, ROOT, type ZPath } from '../../../domain/znodes/path';
 import type { ZkReader } from '../../../zk/api/client';
 import { ZkError } from '../../../zk/api/errors';
 import { isMasked, maskEntry } from '../../../zk/api/permission';
+import { createRetryingReader } from '../../../zk/api/retryingReader';
 import { writeFileAtomically } from '../../files/privateFile';
 import { rebasePath } from './copyPaths';
 import type { TreeZnode } from './difference';
@@ -32,7 +33,7 @@ export async function* exportTree(
   top: ZPath,
   options: ExportOptions,
 ): AsyncGenerator<string> {
-  await client.sync(top);
+  await createRetryingReader(client).sync(top);
   yield formatExportHeader(options.name, top, client.lastZxid, options.chroot);
   yield* formatTree(exportedZnodes(client, top, options));
   yield formatClosingLine(client.lastZxid);
@@ -82,7 +83,7 @@ export async function exportFolder(
   top: ZPath,
   options: ExportOptions,
 ): Promise<void> {
-  await client.sync(top);
+  await createRetryingReader(client).sync(top);
   const origin = { path: top, chroot: parsePath(options.chroot ?? '') };
   await writeFolder(folder, exportedZnodes(client, top, options), origin);
 }

@@ -4,6 +4,7 @@ import { findServer } from '../../../zk/admin/findServer';
 import type { ServerCommandOptions } from '../../../zk/admin/serverExchange';
 import type { ZkReader } from '../../../zk/api/client';
 import { formatHost, parseConnectString, type HostPort } from '../../../zk/api/connectString';
+import { createRetryingReader } from '../../../zk/api/retryingReader';
 import type { ReadSession } from '../../../zk/sessions';
 
 /** Timeout for the `srvr` request that reveals a server's role. */
@@ -23,7 +24,8 @@ export const findReadServer = (
 
 /**
  * Runs a bulk read on a follower, using a temporary session if this one is connected to the leader.
- * The temporary session syncs first, so it sees all earlier writes.
+ * The temporary session syncs first, so it sees all earlier writes. If the follower stops, that session
+ * moves to any other server.
  */
 export async function withFollowerReader<T>(
   { client, options, createExtraClient }: ReadSession,
@@ -40,15 +42,15 @@ export async function withFollowerReader<T>(
   const found = isOnLeader && (await findReadServer(address.hosts, options));
   if (!found || !isFollower(found)) return read(client);
 
-  const other = createExtraClient(formatHost(found.server) + address.chroot);
+  const other = createExtraClient(options.connectString, true, { firstServer: found.server });
   const closing = client.onDidChangeState(({ kind }) => {
     if (kind === 'closed') void other.close();
   });
   try {
-    // If the follower is unreachable or at its connection limit, fall back to the leader.
+    // If no server takes another connection, fall back to the one that we have.
     await other.connect().catch(() => undefined);
     if (other.state.kind !== 'connected') return await read(client);
-    await other.sync(ROOT);
+    await createRetryingReader(other).sync(ROOT);
     return await read(other);
   } finally {
     closing.dispose();

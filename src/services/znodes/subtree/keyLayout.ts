@@ -1,9 +1,9 @@
 import { Readable } from 'node:stream';
 import { compareInTree } from '../../../domain/znodes/names';
 import { baseName, childPath, parsePath, ROOT, type ZPath } from '../../../domain/znodes/path';
-import type { ZkReader } from '../../../zk/api/client';
 import { ZkError } from '../../../zk/api/errors';
 import type { RateLimiter } from '../../../zk/api/rateLimiter';
+import type { BulkReader } from '../../../zk/api/retryingReader';
 import { Ancestors } from './ancestors';
 import { rebasePath } from './copyPaths';
 import type { TreeZnode } from './difference';
@@ -31,7 +31,7 @@ const listOf = (key: string): string => key.replace(/\[\d+\].*/s, '');
  */
 export async function followKeyLayout(
   saved: SavedTree,
-  client: ZkReader,
+  client: BulkReader,
   top: ZPath,
   rateLimiter: RateLimiter,
 ): Promise<SavedTree> {
@@ -92,7 +92,7 @@ export async function followKeyLayout(
 }
 
 /** Returns undefined if the znode is unreadable. */
-async function listNames(client: ZkReader, path: ZPath): Promise<readonly string[] | undefined> {
+async function listNames(client: BulkReader, path: ZPath): Promise<readonly string[] | undefined> {
   try {
     return (await client.getChildren(path)).names;
   } catch (error) {

@@ -10,7 +10,7 @@ import {
 } from '../../../domain/common/textFile';
 import { ROOT, type ZPath } from '../../../domain/znodes/path';
 import { isEphemeral, nextSequence } from '../../../domain/znodes/stat';
-import type { ZkReader } from '../../../zk/api/client';
+import type { BulkReader } from '../../../zk/api/retryingReader';
 import { savedZnode } from './ancestors';
 import {
   describeGuessedEncoding,
@@ -35,7 +35,7 @@ export interface LiveTreeOptions extends Pick<ReadTreeOptions, 'rateLimiter' | '
 
 /** Streams a subtree from the server, with paths relative to `top`. */
 export async function* liveTree(
-  client: ZkReader,
+  client: BulkReader,
   top: ZPath,
   { onZnode, ...options }: LiveTreeOptions,
 ): AsyncGenerator<TreeZnode> {

@@ -22,6 +22,7 @@ import type { ZkReader } from '../../../zk/api/client';
 import { chrootOf } from '../../../zk/api/connectString';
 import { readPresence } from '../../../zk/api/presence';
 import { RateLimiter } from '../../../zk/api/rateLimiter';
+import { createRetryingReader } from '../../../zk/api/retryingReader';
 import { toLocalPath } from '../../shared/host/fileUri';
 import { askFilesToOpen } from '../../shared/host/focus';
 import { reconnectIfNeeded } from '../../shared/host/reconnect';
@@ -88,7 +89,7 @@ export async function importInto(
       const perSecond = services.perSecond(services.connections.find(session.id));
       const rateLimiter = new RateLimiter({ perSecond, signal });
       return withFollowerReader(requireSession(services, session.id), async (client) => {
-        await client.sync(top);
+        await createRetryingReader(client).sync(top);
         const options = {
           top,
           rateLimiter,
@@ -275,7 +276,7 @@ function compareLive(
     compare: async (signal, onProgress, onUncompared) => {
       let znodes = 0;
       const readSide = async function* (client: ZkReader, { session, path: top }: SubtreeRoot) {
-        await client.sync(top);
+        await createRetryingReader(client).sync(top);
         const perSecond = services.perSecond(services.connections.find(session.id));
         const rateLimiter = new RateLimiter({ perSecond, signal });
         const onZnode = (): void => onProgress(l10n.t('{0} znodes', formatCount(++znodes)), 0);

@@ -1,10 +1,10 @@
 import { isWithin, ROOT, type ZPath } from '../../../../domain/znodes/path';
 import { isEphemeral } from '../../../../domain/znodes/stat';
-import type { ZkReader } from '../../../../zk/api/client';
 import { ZkError } from '../../../../zk/api/errors';
 import { HIDDEN_ACL } from '../../../../zk/api/permission';
 import { readPresence, statOf } from '../../../../zk/api/presence';
 import type { RateLimiter } from '../../../../zk/api/rateLimiter';
+import { type BulkReader, createRetryingReader } from '../../../../zk/api/retryingReader';
 import { rebasePath } from '../../subtree/copyPaths';
 import {
   collectDifferences,
@@ -43,9 +43,10 @@ const SUBTREES_IN_FLIGHT = 32;
 /** Compares a saved subtree (the left side) with the live subtree at `top` (the right side). */
 export async function compareSaved(
   source: SavedTree,
-  client: ZkReader,
+  connection: BulkReader,
   { top, rateLimiter, isWhole, limit, onUnreadable, onUncompared, onZnode }: CompareSavedOptions,
 ): Promise<Difference[]> {
+  const client = createRetryingReader(connection);
   const saved = await followKeyLayout(source, client, top, rateLimiter);
   const report = ({ path, data }: TreeZnode): void => {
     if (!data) onUnreadable?.(rebasePath(path, ROOT, top));
@@ -118,7 +119,7 @@ class Counterparts {
   private missing: ZPath | undefined;
 
   constructor(
-    private readonly client: ZkReader,
+    private readonly client: BulkReader,
     private readonly top: ZPath,
     private readonly rateLimiter: RateLimiter,
   ) {}
