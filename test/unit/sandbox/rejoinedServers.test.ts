@@ -2,7 +2,7 @@ import { copyFileSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { Random } from '../../../src/base/random';
-import { formatTime } from '../../../src/domain/common/time';
+import { formatTime, parseTime } from '../../../src/domain/common/time';
 import { ROOT } from '../../../src/domain/znodes/path';
 import { readEpochs } from '../../../src/sandbox/history/epochs';
 import { listDataFiles } from '../../../src/sandbox/history/files';
@@ -92,6 +92,17 @@ describe('a server with gaps in its log', () => {
     const { time = 0 } = past.recorded.position;
     await past.goTo({ time });
     await expect(past.goTo({ time: time + 1 })).rejects.toThrow(`ends at ${formatTime(time)}`);
+  });
+
+  it('accepts the times that those refusals name', async () => {
+    const past = await open(servers[1]);
+    const latest = past.recorded.position;
+    const { from } = (await past.changes({ top: ROOT })).gaps[0] ?? expect.fail();
+    for (const { zxid, time = 0 } of [from ?? expect.fail(), latest]) {
+      await past.goTo({ time: parseTime(formatTime(time), Date.now()) ?? 0 });
+      expect(past.recorded.position.zxid).toBeGreaterThanOrEqual(zxid);
+      expect(formatTime(past.recorded.position.time ?? 0)).toBe(formatTime(time));
+    }
   });
 
   it('reports the gap before a snapshot that no log follows', async () => {

@@ -32,7 +32,9 @@ import { requireSession } from '../../shared/znodes/znodeSelection';
 import type { Comparison } from './comparison';
 
 interface ApplyOptions
-  extends Pick<Comparison, 'isSourceComplete'>, Pick<ChangeConfirmation, 'isRoutine'> {
+  extends
+    Pick<Comparison, 'isSourceComplete' | 'describeMoment'>,
+    Pick<ChangeConfirmation, 'isRoutine'> {
   readonly kind: Comparison['kind'] | 'replace';
   readonly source?: Side;
   /** Extra lines for the confirmation. */
@@ -85,9 +87,10 @@ export async function applyDifferences(
     review.count <= MAX_NAMED_ZNODES
       ? listWrites(review, differences, top, options)
       : [l10n.t('Path: {0}', path), sentences(describeCounts(review))];
+  const moment = options.describeMoment?.();
   const question = {
     ...phraseQuestion(review, name),
-    details: [...details, ...warnings],
+    details: [...(moment ? [moment] : []), ...details, ...warnings],
     warning: warnings[0],
     isRoutine,
   };

@@ -265,6 +265,7 @@ function compareLive(
   services: ChangesViewServices,
 ): Comparison {
   const canSwap = isWritable(source, services) && isWritable(target, services);
+  let moment: string | undefined;
   return {
     kind: 'compare',
     title: l10n.t('Compare {0} and Below', displayName(source.path, 60)),
@@ -273,7 +274,10 @@ function compareLive(
     isSourceComplete: true,
     checked: [],
     ...(canSwap && { swap: () => compareLive(target, source, services) }),
+    describeMoment: () => moment && l10n.t('The past state is from {0}.', moment),
     compare: async (signal, onProgress, onUncompared) => {
+      // The user can go to another point in time, and then compare again.
+      moment = services.connections.find(source.session.id)?.pointInTime;
       let znodes = 0;
       const readSide = async function* (client: ZkReader, { session, path: top }: SubtreeRoot) {
         await createRetryingReader(client).sync(top);
