@@ -6,7 +6,6 @@ import { parseQuantity, SECONDS } from '../../domain/common/quantity';
 import { shellQuote } from '../../domain/common/shellQuote';
 import { modelEnsemble, presenceOf } from '../../domain/health/monitoring/ensembleModel';
 import type { RolloutOutcome, RolloutPreview } from '../../domain/operations/rollout/progress';
-import { describeManualRecovery } from '../../domain/rollout/manualSteps';
 import { describeStep } from '../../domain/rollout/steps';
 import { parseServerCommand } from '../../services/health/check/serverCommand';
 import type { EnsembleSampler } from '../../services/health/monitor/sampler';
@@ -258,11 +257,13 @@ async function printResumeCommand(
 
 /**
  * Checks the options and connects.
- * @throws UserError with the manual steps if the servers run without a quorum
+ * @param describeOutage says what to do if the servers run without a quorum
+ * @throws UserError with that text
  */
 export async function withServers(
   connection: string,
   values: RolloutValues,
+  describeOutage: () => string,
   task: (context: RolloutContext) => Promise<number>,
 ): Promise<number> {
   checkOptions(values);
@@ -285,9 +286,11 @@ export async function withServers(
     const client = createNodeClient({ connectString });
     await client.close();
     const { sample } = await open(client).sampler.sampleNow();
-    const isRunning = sample.members.some((member) => presenceOf(member, sample).sign === 'idle');
+    const isRunning = sample.members.some(
+      (member) => presenceOf(member, sample).state === 'outside',
+    );
     if (!isRunning || modelEnsemble(sample).hasQuorum) throw error;
-    throw new UserError(describeManualRecovery());
+    throw new UserError(describeOutage());
   } finally {
     sampler?.dispose();
   }

@@ -134,6 +134,60 @@ test.each(['yes', 'no'])('an idle ensemble restarts with forceSync=%s', async (f
   expect([code, restarted.length], output).toEqual([0, 3]);
 });
 
+test('an observer that gets its commits from a follower is added in one run', async () => {
+  const lab = await createLab({ observerMasterPort: 2191 });
+  await lab.startThree();
+  const line = `${lab.host(4)}:2888:3888:observer`;
+  const setup = { members: [...THREE, 4], settings: { 'server.4': line } };
+  const command = await startRunCommand(({ id }) => lab.start(id, setup));
+  onTestFinished(() => command.close());
+  const add = ['members', lab.addresses(), '--add', `server.4=${line}`];
+  const { code, output } = await run(
+    ...add,
+    '--apply',
+    '--run',
+    `${command.run} {servers}`,
+    '--stable-for',
+    '2s',
+  );
+  expect([code, command.requests.length], output).toEqual([0, 4]);
+  expect(await lab.mode(4)).toBe('observer');
+});
+
+test.each([
+  ['that serve nothing', undefined],
+  ['in read-only mode', 'read-only'],
+])('restart says once that the quorum is lost, with servers %s', async (_, mode) => {
+  const lab = await createLab();
+  const wrapper = ['env', `JAVA_TOOL_OPTIONS=-Dreadonlymode.enabled=${mode === 'read-only'}`];
+  await lab.startThree(() => ({ wrapper }));
+  await Promise.all([lab.kill(2), lab.kill(3)]);
+  await expect.poll(() => lab.mode(1), { timeout: 60_000 }).toBe(mode);
+
+  const { code, output } = await run('restart', lab.addresses(), '1');
+  expect(output.match(/has a leader/g), output).toHaveLength(1);
+  expect(output).toContain('zkw check');
+  expect(output).not.toContain('(1)');
+  expect(code).not.toBe(0);
+
+  const check = await run('check', lab.addresses(), '--for', '2s');
+  for (const id of [2, 3]) expect(check.output).toContain(lab.host(id));
+});
+
+test('a restart that loses the quorum midway says so once', async () => {
+  const lab = await createLab();
+  await lab.startThree();
+  const [, ...followers] = await lab.byRole();
+  const command = await startRunCommand(async () => {
+    await Promise.all(followers.map((id) => lab.kill(id)));
+  });
+  onTestFinished(() => command.close());
+  const acting = ['--apply', '--run', command.run, '--step-timeout', '20s'];
+  const { code, output } = await run('restart', lab.addresses(), ...acting);
+  expect(output.match(/has a leader/g), output).toHaveLength(1);
+  expect(code).toBe(1);
+});
+
 test('an observer may follow its master to another server', async () => {
   const lab = await createLab({ observerMasterPort: 2191 });
   const members = [...THREE, 4];

@@ -233,14 +233,12 @@ export function findWayOut(
   }
 
   if (!hasLeader(state)) {
-    return byHand(
-      isResize
-        ? describeManualRecovery()
-        : sentences(
-            describeNoLeader(),
-            l10n.t('First start the servers that are down, with unchanged files.'),
-          ),
-    );
+    return isResize
+      ? byHand(describeManualRecovery())
+      : byHand(
+          describeNoLeader(),
+          l10n.t('First start the servers that are down, with unchanged files.'),
+        );
   }
 
   const missing = listMissing(state, goal);

@@ -113,7 +113,9 @@ async function explainInterruption(
   const { advice, isByHand } = chooseAdvice(rollout, reasons);
   if (hasFailed) {
     explanation.push(
-      ...describeEnsembleState(state),
+      ...describeEnsembleState(state).filter(
+        (line) => ![...reasons, ...advice].join().includes(line),
+      ),
       ...describeHung(state, goal),
       ...(await explainLogs(rollout, brokenServers)),
       ...advice.filter((line) => !reasons.join().includes(line)),

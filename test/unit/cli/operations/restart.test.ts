@@ -3,7 +3,7 @@ import { UserError } from '../../../../src/base/userError';
 import { EXIT, UsageError } from '../../../../src/cli/shared/command';
 import * as ensemble from '../../../../src/cli/shared/ensemble';
 import * as prompt from '../../../../src/cli/shared/prompt';
-import { describeManualRecovery } from '../../../../src/domain/rollout/manualSteps';
+import { describeNoQuorum } from '../../../../src/domain/rollout/manualSteps';
 import * as commands from '../../../../src/services/operations/rollout/commandDriver';
 import * as ending from '../../../../src/services/operations/rollout/ending';
 import { KubectlDriver } from '../../../../src/services/operations/rollout/kubectlDriver';
@@ -243,7 +243,7 @@ it.each([
   const { connect, sampler } = fakeServers();
   connect.mockRejectedValue(new UserError('No session.'));
   sampler.sampleNow.mockResolvedValue({ sample: ensembleOf(...members) });
-  const reason = needsRecovery ? describeManualRecovery().replace(/\s+/g, ' ') : 'No session.';
+  const reason = needsRecovery ? describeNoQuorum().replace(/\s+/g, ' ') : 'No session.';
   expect((await restart()).stderr).toContain(reason);
   expect(connect.mock.lastCall?.[0].clientOptions).toMatchObject({ allowReadOnly: false });
 });

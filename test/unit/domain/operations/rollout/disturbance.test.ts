@@ -113,3 +113,17 @@ it.each([
   expect(findIn(undefined, now.replace('down', 'synced'))).toMatch(/^Server 4 .*unexpectedly/);
   expect(findIn(stepOf(1), 'down, synced, leading, down')).toBe('Server 4 went down unexpectedly.');
 });
+
+it.each([
+  ['an observer', 'vvvo', undefined],
+  ['a voter', 'vvvv', 'Server 4 left the quorum unexpectedly.'],
+])('judges %s that is being added by its own list', (_, list, expected) => {
+  const start = baseline(
+    stepOf(1),
+    `synced vvv-, synced ${list}, leading vvv-, synced ${list}`,
+    list,
+  );
+  const model = modelOf(server(1), server(2), server(3), server(4));
+  const now = parseState(`down, synced ${list}, leading vvv-, outside ${list}`);
+  expect(findDisturbance({ ...start, model }, now, model, false)).toBe(expected);
+});

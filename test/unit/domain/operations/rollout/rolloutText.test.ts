@@ -19,7 +19,7 @@ function advise(
 }
 
 it('reports an outage before a leader has noticed that its followers are down', () => {
-  expect(advise('vvv', { 2: DEAD, 3: DEAD })).toMatch(/^No server .* has a leader. First start/);
+  expect(advise('vvv', { 2: DEAD, 3: DEAD })).toMatch(/^No server .* has a leader.\nFirst start/);
   expect(advise('vvv', { 2: DEAD, 3: { status: 'unknown' } })).toMatch(/^First repair/);
 });
 
