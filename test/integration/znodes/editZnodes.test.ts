@@ -23,6 +23,7 @@ import { scanAcls } from '../../../src/services/znodes/changes/plans/aclTree';
 import { planRestore } from '../../../src/services/znodes/changes/plans/restorePlan';
 import { CreatedModes, type UndoRecord } from '../../../src/services/znodes/undo/journal';
 import { UndoFiles } from '../../../src/services/znodes/undo/undoFiles';
+import { Canceled } from '../../../src/ui/shared/prompts/prompter';
 import type { ZnodeContext } from '../../../src/ui/shared/znodes/znodeSelection';
 import { showAcl } from '../../../src/ui/znodes/edit/acl';
 import { createChild } from '../../../src/ui/znodes/edit/create';
@@ -37,6 +38,7 @@ import { startWithSasl } from '../../tools/zookeeper/saslServer';
 import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, countRequests, errorOf, path, text } from '../engineSupport';
+import { zkwInProcess } from '../zkwProcess';
 
 let server: ZkServer;
 let sessions: Sessions;
@@ -647,6 +649,78 @@ describe('editing an ACL', () => {
     expect(outcome.stop).toBeUndefined();
     const { acl: now } = await session.client.getAcl(path('/tree/a/b'));
     expect(entries(now)).toEqual(['world:anyone:cdrwa']);
+  });
+
+  describe('whose owner is gone', () => {
+    const OPEN = 'world:anyone:cdrwa';
+    const BELOW = ['/state', '/state/job-1', '/state/job-2'];
+    let skipping: ZkServer;
+
+    beforeAll(async () => {
+      skipping = await startWithSasl('-Dzookeeper.skipACL=yes');
+      return () => skipping.stop();
+    });
+
+    /** Leaves a subtree as a Kerberos service would, and returns a reader of its ACLs. */
+    async function abandon(session: Session, root: string, kept: readonly string[] = []) {
+      const owner = [{ scheme: 'sasl', id: 'etl', permissions: 31 }];
+      const paths = ['', ...BELOW].map((name) => path(root + name));
+      for (const znode of paths) {
+        await session.writer.create(znode, bytes('x'), kept.includes(znode) ? {} : { acl: owner });
+      }
+
+      return async () => {
+        const found = await Promise.all(paths.map((znode) => session.client.getAcl(znode)));
+        return found.map(({ acl: now }) => entries(now).join());
+      };
+    }
+
+    test('zkw resets them with --force if the server skips ACLs', async () => {
+      const readAcls = await abandon(await open(undefined, skipping.connectString), '/legacy');
+      const reset = (...flags: string[]) =>
+        zkwInProcess(['acl', '-R', skipping.connectString, '/legacy', OPEN, ...flags]);
+      const skipped = await reset();
+      expect([skipped.code, await readAcls()]).toEqual([1, Array(4).fill('sasl:etl:cdrwa')]);
+      expect(skipped.stderr).toContain('to try anyway, add --force');
+      const forced = await reset('--force');
+      expect([forced.code, await readAcls()], forced.stderr).toEqual([0, Array(4).fill(OPEN)]);
+    });
+
+    const ADD_READERS: Answer[] = [
+      { pick: 'Add an entry…' },
+      { pick: 'An address or a network…' },
+      { type: '10.0.0.0/8' },
+      { many: ['read'] },
+      { pick: 'Save, and make the same edits below…' },
+    ];
+
+    test.each<[string, string[], Answer[]]>([
+      ['/all', [], [{ pick: 'Try Anyway…' }, ...ADD_READERS, { press: 'Try Anyway…' }, 'yes']],
+      ['/some', ['/some'], [...ADD_READERS, { press: 'Try All…' }, 'yes']],
+    ])('the editor lets that server decide about %s', async (root, allowed, answers) => {
+      const session = await open(undefined, skipping.connectString);
+      const readAcls = await abandon(session, root, allowed);
+      const user = new ScriptedUser(...answers);
+      // A dialog's second button ends the change that the first one offered.
+      await acl(at(session, root), user).catch((error: unknown) => {
+        if (!(error instanceof Canceled)) throw error;
+      });
+      user.finish();
+      expect(await readAcls()).toEqual(Array(4).fill(expect.stringContaining('ip:10.0.0.0/8:r')));
+      expect(user.notices.at(-1)?.message).toMatch(/^Changed the ACL of /);
+    });
+
+    test('zkw reports what any other server refuses, and changes the rest', async () => {
+      const { writer, client } = await open();
+      const readable = { scheme: 'world', id: 'anyone', permissions: PERMISSIONS.read };
+      await writer.create(path('/mixed'), bytes(''));
+      await writer.create(path('/mixed/theirs'), bytes(''), { acl: [readable] });
+      const args = ['acl', '-R', server.connectString, '/mixed', '--add', 'ip:10.0.0.1:r'];
+      const { code, stderr } = await zkwInProcess([...args, '--force']);
+      expect([code, stderr]).toEqual([1, expect.stringMatching(/\/mixed\/theirs.*permission/)]);
+      expect(entries((await client.getAcl(path('/mixed'))).acl)).toContain('ip:10.0.0.1:r');
+      expect((await client.getAcl(path('/mixed/theirs'))).stat.aversion).toBe(0);
+    });
   });
 
   test('repeats an edit in a subtree, where each znode keeps its other entries', async () => {

@@ -509,7 +509,7 @@ describe('zkw acl', () => {
     );
     expect(await lock('--force')).toMatchObject({ code: 0 });
     expect(await run('acl', '-R', '/locked', 'ip:127.0.0.1:cdrwa', '--force')).toEqual(
-      failure(1, /Skipped \/locked\/a/),
+      failure(1, /\/locked\/a: you don’t have permission to change it/),
     );
     expect(await kazoo.getAcl('/locked')).toEqual(LOCAL);
   });

@@ -69,12 +69,13 @@ export async function showAcl(selected: ZnodeContext, services: ChangeServices):
     )
     .catch((error: unknown) => rethrowExplained(error, selected, PERMISSIONS.read));
 
-  const readOnlyReason = explainReadOnly(selected, before, identities);
+  const readOnlyReason = explainReadOnly(selected, before);
   const decision = await editAclEntries({
     ui,
     title,
     serverAcl: before,
     readOnlyReason,
+    seemsDenied: permits(before, PERMISSIONS.admin, identities) === false,
     identities,
     isDigest: hasDigestLogin(session),
   });
@@ -92,19 +93,14 @@ export async function showAcl(selected: ZnodeContext, services: ChangeServices):
 function explainReadOnly(
   { session, target }: ZnodeContext,
   acl: readonly AclEntry[],
-  identities: readonly Identity[] | undefined,
 ): string | undefined {
   const { refusal } = session.writer;
   if (refusal === 'readOnlyConnection') return l10n.t('{0} is read-only.', target.name);
   if (refusal === 'readOnlyServer') return l10n.t('The server is in read-only mode.');
-  if (isMasked(acl)) {
-    return l10n.t(
-      'Without the admin permission, the server hides hashes (user:x). Writing them back would lock those users out.',
-    );
-  }
-
-  return permits(acl, PERMISSIONS.admin, identities) === false
-    ? l10n.t('Changing it requires the admin permission, which this connection lacks.')
+  return isMasked(acl)
+    ? l10n.t(
+        'Without the admin permission, the server hides hashes (user:x). Writing them back would lock those users out.',
+      )
     : undefined;
 }
 
@@ -189,6 +185,16 @@ export async function setAclRecursively(
     );
   }
 
+  const { forced } = scan;
+  if (!forced || scan.plan.updates.length > 0) return applyScan(scan, flow, name);
+
+  await flow.askToTryAnyway(explainNoChanges(scan), scan.denied[0], l10n.t('Nothing was changed.'));
+  await applyScan(forced, flow, name);
+}
+
+/** Confirms and writes the ACLs that a scan has planned below the znode `name`. */
+async function applyScan(scan: AclScan, flow: ChangeFlow, name: string): Promise<void> {
+  const { forced } = scan;
   const review = await flow.review(scan.plan);
   if (review.count === 0) {
     return flow.ui.notify({ severity: 'info', message: explainNoChanges(scan) });
@@ -199,6 +205,9 @@ export async function setAclRecursively(
     action: l10n.t('Change'),
     details: describeSkippedZnodes(scan),
     typed: confirmLossOfAdmin(review),
+    ...(forced && {
+      alternative: { label: l10n.t('Try All…'), run: () => applyScan(forced, flow, name) },
+    }),
   };
   const result = await flow.commit(review, question, l10n.t('Changing ACLs below {0}', name));
 
