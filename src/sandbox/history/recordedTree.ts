@@ -1,4 +1,4 @@
-import { crc32Update } from '../../domain/rings/placement/hashes/crc';
+import { crc32Update } from '../../domain/common/crc32';
 import type { DataTree } from '../server/tree';
 import type { Znode } from '../server/znode';
 import { encodeOwner } from './owner';

@@ -79,6 +79,20 @@ it('ends a cycle, and keeps the text of data that a class encodes itself', async
   expect(listJavaFields(await read('/java/time'))).toMatch(/Europe\/Berlin"\n\[1\] = 3\n$/);
 });
 
+it.each(['local', 'zoned', 'instant', 'duration', 'timestamp', 'large'])(
+  'never prints two different values alike: %s',
+  async (name) => {
+    const print = (index: number) => zkw('get', `/java/${name}${index}`, '--decode');
+    expect(await print(0)).toContain(' bytes');
+    expect(await print(0)).not.toBe(await print(1));
+  },
+);
+
+it('prints a short block as hex', async () => {
+  // The type, and then 2026-01-02 03:04:05. The last field of a time is stored inverted.
+  expect(listJavaFields(await read('/java/local0'))).toContain('<10 bytes: 05000007ea01020304fa>');
+});
+
 it('falls back to the printable text of a value that is too deep', async () => {
   expect(listJavaFields(await read('/java/deep'))).toBeUndefined();
   expect(await zkw('find', '/java/deep', '--text', 'at the bottom')).toContain('/java/deep');

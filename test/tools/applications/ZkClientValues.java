@@ -61,6 +61,19 @@ public class ZkClientValues {
     }
 
     client.createPersistent("/java/time", new Object[] {java.time.ZoneId.of("Europe/Berlin"), 3});
+    // Each pair differs only in bytes that a class writes itself, and that aren't text.
+    for (int i = 0; i < 2; i++) {
+      java.time.LocalDateTime time = java.time.LocalDateTime.of(2026 + i, 1, 2, 3, 4, 5);
+      byte[] large = new byte[5_000];
+      large[4_000] = (byte) i;
+      client.createPersistent("/java/local" + i, time);
+      client.createPersistent("/java/zoned" + i, time.atZone(java.time.ZoneId.of("Europe/Berlin")));
+      client.createPersistent("/java/instant" + i, java.time.Instant.ofEpochSecond(i));
+      client.createPersistent("/java/duration" + i, java.time.Duration.ofSeconds(i));
+      client.createPersistent("/java/timestamp" + i, new java.sql.Timestamp(1_000L * i));
+      client.createPersistent("/java/large" + i, large);
+    }
+
     Config cycle = new Config();
     cycle.extra = cycle;
     client.createPersistent("/java/cycle", cycle);

@@ -10,6 +10,7 @@
  * The layouts of the JDK's classes are those in "Serialized Form", in its API documentation.
  */
 
+import { crc32 } from '../../common/crc32';
 import { escapeDeceptive } from '../visibleText';
 import { extractText } from './binary';
 import {
@@ -28,6 +29,8 @@ const MAX_CHARACTERS = 4 << 20;
 const MAX_NUMBER_BYTES = 256;
 const MAX_DECIMAL_PLACES = 100;
 const MAX_JDK_FIELDS = 8;
+/** This is enough for the times and durations of `java.time`, apart from a zone's name. */
+const MAX_HEX_BYTES = 24;
 
 const BOXED =
   /^java\.(lang\.(Boolean|Byte|Character|Double|Float|Integer|Long|Short)|util\.concurrent\.atomic\.Atomic(Integer|Long))$/;
@@ -50,7 +53,7 @@ export const extractFieldsOrText = (bytes: Uint8Array): string =>
 
 /**
  * Lists the fields of a value that `ObjectOutputStream` wrote. Data that a class has encoded itself
- * is reduced to its size and its printable text. Never throws.
+ * is reduced to its size, its hex digits or checksum, and its printable text. Never throws.
  * @returns undefined for any other value, and for one that is damaged, too deep or too large
  */
 export function listJavaFields(bytes: Uint8Array): string | undefined {
@@ -190,11 +193,24 @@ function findEntries(part: JavaPart): JavaValue[] | undefined {
 
 function formatPlain(value: Exclude<JavaValue, JavaObject>): string {
   if (typeof value === 'string') return quote(value);
-  if (!(value instanceof Uint8Array)) return String(value);
-
-  const text = extractText(value);
-  return text === '' ? `<${value.length} bytes>` : `<${value.length} bytes> ${quote(text)}`;
+  return value instanceof Uint8Array ? formatBytes(value) : String(value);
 }
+
+/** Size and text alone would make different values look alike, in a diff too. */
+function formatBytes(bytes: Uint8Array): string {
+  const { length } = bytes;
+  if (length === 0) return '<0 bytes>';
+
+  const identity =
+    length <= MAX_HEX_BYTES
+      ? Array.from(bytes, (byte) => toHex(byte, 2)).join('')
+      : `CRC-32 ${toHex(crc32(bytes, length), 8)}`;
+  const summary = `<${length} bytes: ${identity}>`;
+  const text = extractText(bytes);
+  return text === '' ? summary : `${summary} ${quote(text)}`;
+}
+
+const toHex = (number: number, digits: number): string => number.toString(16).padStart(digits, '0');
 
 /** Quotation marks and backslashes stay as they are, so that the text can be found and copied. */
 const quote = (text: string): string => escapeDeceptive(`"${text.replaceAll('\n', '\\n')}"`);

@@ -1,4 +1,5 @@
-import { crc16Twemproxy, crc32, crc32Memcached } from '../hashes/crc';
+import { crc32 } from '../../../common/crc32';
+import { crc16Twemproxy, crc32Memcached } from '../hashes/crc';
 import {
   fnv1a32,
   fnv1aSigned32,

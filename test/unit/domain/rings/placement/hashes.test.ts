@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import { crc32 as zlibCrc32 } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { crc32 } from '../../../../../src/domain/common/crc32';
 import {
   crc16Twemproxy,
-  crc32,
   crc32Memcached,
 } from '../../../../../src/domain/rings/placement/hashes/crc';
 import {
