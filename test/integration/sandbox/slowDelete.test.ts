@@ -14,7 +14,8 @@ it('restores all of a subtree that was deleted slowly while its workers reported
   const admin = await startKazoo(proxy.connectString);
   onTestFinished(async () => {
     await Promise.all([admin.close(), closeAll()]);
-    await Promise.all([proxy.stop(), server.stop()]);
+    proxy.stop();
+    await server.stop();
   });
   const services = range(5).map((index) => `/shop/service${index}`);
   const keys = services.flatMap((at) => range(6).map((index) => `${at}/config/key${index}`));
@@ -28,8 +29,10 @@ it('restores all of a subtree that was deleted slowly while its workers reported
     const worker = path(workers[reports++ % workers.length] ?? '');
     client.setData(worker, bytes('alive'), -1).catch(() => undefined);
   };
+
   proxy.latency(15);
-  await admin.delete('/shop', { recursive: true });
+  // This is kazoo's own delete, which waits for each reply.
+  await admin.call('delete', ['/shop'], { recursive: true });
 
   const past = await HistoryReplayer.open({ folders: [server.dataDir] }, () => undefined);
   const [deletion = expect.fail()] = (await past.changes({ top: path('/shop') })).all;

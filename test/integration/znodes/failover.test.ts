@@ -62,7 +62,8 @@ async function startRoute(open: readonly ZkServer[], portOf = ({ port }: ZkServe
   const proxies = await Promise.all(
     servers.map((one) => startProxy({ host: '127.0.0.1', port: portOf(one) })),
   );
-  onTestFinished(async () => void (await Promise.all(proxies.map((one) => one.stop()))));
+  for (const proxy of proxies) onTestFinished(() => proxy.stop());
+
   const proxyOf = (server: ZkServer) => proxies[servers.indexOf(server)] ?? expect.unreachable();
   const closed = servers.filter((one) => !open.includes(one)).map(proxyOf);
   for (const proxy of closed) proxy.refuse();

@@ -16,7 +16,7 @@ afterEach(() => void vi.restoreAllMocks());
 /** Stands in for servers that would take any change. */
 function fakeServers(flags: object = {}) {
   saveConnections([{ id: 'prod', connectString: 'zk1', readOnly: false, ...flags }]);
-  vi.spyOn(rolloutCommand, 'withServers').mockImplementation(async (name, values, task) =>
+  vi.spyOn(rolloutCommand, 'withServers').mockImplementation(async (name, values, _, task) =>
     task({
       sampler: {} as never,
       client: reportingClient('server.1=zk1:2888:3888;2181'),

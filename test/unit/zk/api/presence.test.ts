@@ -42,7 +42,12 @@ describe('an unreadable znode on a server where exists requires READ', () => {
   it('does not abort a tree walk', async () => {
     const seen: [ZPath, boolean, string | undefined][] = [];
     const refuse = () => Promise.reject(new ZkError('Unimplemented', 'before 3.6'));
-    const old = Object.assign(client, { readMany: refuse, getAcl: refuse });
+    const old = Object.assign(client, {
+      readMany: refuse,
+      getAcl: refuse,
+      sync: refuse,
+      getQuota: refuse,
+    });
     for await (const { path: at, stat, error } of readTree(old, path('/'), UNLIMITED)) {
       seen.push([at, stat !== undefined, error?.code]);
     }

@@ -13,6 +13,7 @@ function failWith(...codes: ZkErrorCode[]) {
   const errors = codes.map((code) => new ZkError(code, code));
   const exists = vi.fn<() => Promise<string>>(() => Promise.resolve('found'));
   for (const error of errors) exists.mockRejectedValueOnce(error);
+
   const state = { kind: 'connected' };
   return { client: { exists, state } as unknown as BulkReader, exists, errors, state };
 }
