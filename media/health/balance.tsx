@@ -6,43 +6,11 @@ import type {
   ClientRow,
   TopTables,
 } from '../../src/protocol/balance';
-import { Bar, Button, Disclosure, Table } from '../shared/components';
+import { Button, Table } from '../shared/components';
 import { useHealth } from './context';
 import { ActionButton, Remark, RevealLink } from './controls';
 
 const ask = (request: BalanceRequest) => ({ type: 'balance', request }) as const;
-
-/** Shows where the clients are. */
-export function LoadBalance({ chart }: BalanceState) {
-  if (!chart) return null;
-  return (
-    <Disclosure id="balance" title={l10n.t('Load balance')}>
-      <p class="controls">
-        <ActionButton message={{ type: 'rebalance' }}>{l10n.t('Rebalance Clients…')}</ActionButton>
-      </p>
-      <Table
-        label={l10n.t('Clients by server')}
-        rows={chart.rows}
-        columns={[
-          { title: l10n.t('Server'), cell: ({ name, role }) => <Remark cell={[name, role]} /> },
-          ...chart.columns.map((title, at) => ({
-            title,
-            kind: 'text' as const,
-            cell: ({ cells }: (typeof chart.rows)[number]) => {
-              const { text, share } = cells[at] ?? {};
-              const color = at === 0 ? undefined : 'var(--vscode-charts-purple)';
-              return (
-                <>
-                  {text} {share !== undefined && <Bar fraction={share} color={color} />}
-                </>
-              );
-            },
-          })),
-        ]}
-      />
-    </Disclosure>
-  );
-}
 
 /** The busiest clients and paths. The first measurement starts when this is rendered. */
 export function Busiest({ top, measuredAt, isMeasuring, problem }: BalanceState) {

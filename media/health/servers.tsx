@@ -43,7 +43,12 @@ export function Servers({ sessions }: Props) {
           },
         ]}
       />
-      <p>
+      <p class="controls">
+        {members.length > 1 && !isPartialView && (
+          <ActionButton message={{ type: 'rebalance' }}>
+            {l10n.t('Rebalance Clients…')}
+          </ActionButton>
+        )}
         <ActionButton message={{ type: 'restart' }}>{l10n.t('Rolling Restart…')}</ActionButton>
       </p>
       <Disclosure id="sessions" title={l10n.t('Sessions')}>

@@ -1,21 +1,9 @@
-/** The *Load balance* and *Busiest clients* sections of the Health page. Texts are safe to show. */
+/** The *Busiest clients and paths* section of the Health page. Texts are safe to show. */
 
 /** A znode. `path` is relative to the connection's chroot, and undefined outside of it. */
 export interface ZnodeLink {
   readonly text: string;
   readonly path: string | undefined;
-}
-
-/** The clients on each server, now and if they were balanced. */
-export interface ClientChart {
-  /** The first column is the current state. */
-  readonly columns: readonly string[];
-  readonly rows: readonly {
-    readonly name: string;
-    readonly role: string;
-    /** `share` is the bar's length from 0 to 1, and undefined if the count is unknown. */
-    readonly cells: readonly { readonly text: string; readonly share: number | undefined }[];
-  }[];
 }
 
 /** A row for an address, or for one of its sessions. */
@@ -40,8 +28,6 @@ export interface TopTables {
 }
 
 export interface BalanceState {
-  /** Undefined with fewer than two serving servers. */
-  readonly chart: ClientChart | undefined;
   readonly top: TopTables | undefined;
   /** The formatted time of `top`. */
   readonly measuredAt: string | undefined;

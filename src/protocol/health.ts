@@ -118,7 +118,7 @@ export interface HealthState {
   readonly planUri: string;
 }
 
-export type ToHealthPage = HealthSnapshot | HealthStep;
+export type ToHealthPage = HealthSnapshot | HealthStep | { readonly type: 'scrollToTop' };
 
 export type FromHealthPage =
   | { readonly type: 'ready' | 'connect' | 'scan' | 'stopScan' | 'choosePlan' | 'export' | 'help' }

@@ -15,13 +15,13 @@ import { ClientReader, describeRefusal } from '../../services/operations/balance
 import { measureTop, type Top } from '../../services/operations/balance/top';
 import { countWatches } from '../../services/operations/balance/watchCounts';
 import type { Prompter } from '../shared/prompts/prompter';
-import { chartEvenShare, createLinker, type ToLink, toTopTables } from './balanceView';
+import { createLinker, type ToLink, toTopTables } from './balanceView';
 
 const MEASURE_MS = 5_000;
 
 /**
- * The state of the *Load balance* section for one open connection. The chart follows the live
- * samples. The expensive commands, `dump` and `wchc`, are sent only when the user asks.
+ * The state of the *Busiest clients and paths* section for one open connection. The expensive
+ * commands, `dump` and `wchc`, are sent only when the user asks.
  */
 export class BalanceSection extends DisposableOwner {
   private readonly abort = new AbortController();
@@ -47,10 +47,7 @@ export class BalanceSection extends DisposableOwner {
 
   get state(): BalanceState {
     const { top, ephemerals, watches, problem } = this;
-    const sample = this.sampler.latest?.sample;
-    const servers = sample ? servingMembers(sample) : [];
     return {
-      chart: servers.length < 2 ? undefined : chartEvenShare(servers),
       top: top && toTopTables(top, { ephemerals, watches }, this.toLink),
       measuredAt: top && formatTime(top.survey.sample.at, Date.now()),
       isMeasuring: this.measurement === 'running',

@@ -1,22 +1,14 @@
 import * as l10n from '../../base/l10n';
-import { sumOf } from '../../domain/common/arithmetic';
 import { bytes, formatCount, formatNumber } from '../../domain/common/numbers';
 import { allClients, clientHost } from '../../domain/health/monitoring/clientSurvey';
-import {
-  memberAt,
-  type MemberSample,
-  roleOf,
-  sampleOf,
-} from '../../domain/health/monitoring/ensembleSample';
+import { memberAt } from '../../domain/health/monitoring/ensembleSample';
 import type { ClientSession, Ephemerals } from '../../domain/health/monitoring/observations';
 import { nameServers } from '../../domain/health/monitoring/serverNames';
 import { displayName, readablePath } from '../../domain/znodes/displayName';
 import { formatSessionId } from '../../domain/znodes/format';
-import type { ClientChart, ClientRow, TopTables, ZnodeLink } from '../../protocol/balance';
+import type { ClientRow, TopTables, ZnodeLink } from '../../protocol/balance';
 import { describeSessionRate, type Top } from '../../services/operations/balance/top';
-import { describeRole } from '../shared/text/roleText';
 import { withoutChroot } from '../shared/znodes/chroot';
-import { nameMember } from './servers';
 
 /** Turns a server-side path into a link. */
 export type ToLink = (path: string) => ZnodeLink;
@@ -28,25 +20,6 @@ export const createLinker =
 
 const MAX_ROWS = 5;
 const MAX_SESSIONS = 3;
-
-/** Compares each server's clients with an even share. */
-export function chartEvenShare(servers: readonly MemberSample[]): ClientChart {
-  const countOf = (member: MemberSample): number => sampleOf(member)?.gauges.connections ?? NaN;
-  const mean = sumOf(servers, countOf) / servers.length;
-  const max = Math.max(1, ...servers.map((member) => countOf(member) || 0));
-  const toCell = (count: number) =>
-    Number.isNaN(count)
-      ? { text: l10n.t('unknown'), share: undefined }
-      : { text: formatCount(Math.round(count)), share: count / max };
-  return {
-    columns: [l10n.t('Clients now'), l10n.t('If balanced')],
-    rows: servers.map((member) => ({
-      name: nameMember(member),
-      role: describeRole(roleOf(member)),
-      cells: [countOf(member), mean].map(toCell),
-    })),
-  };
-}
 
 /** Lists the busiest addresses, sessions and paths. Idle ones are left out. */
 export function toTopTables(

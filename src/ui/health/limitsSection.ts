@@ -319,7 +319,7 @@ function describeNearest(
   const { title, share = 0, days } = limit;
   const text = describeLimit(limit);
   const use = l10n.t('{0}, {1} used', title, text.share);
-  const picture = chart ? { trend: chart.history.map(({ value }) => value) } : { bars: [share] };
+  const picture = chart ? { trend: chart.history.map(({ value }) => value) } : { fraction: share };
   if (!isClose(limit)) {
     // A limit that we can't measure may be closer.
     const unknown = limits.filter(isUnknownLimit).length;

@@ -59,6 +59,8 @@ interface HealthPage {
   readonly controller: HealthController;
   /** See the message `watching`. */
   isWatched?: boolean;
+  /** Whether it is still loading, and must then show its top instead of where it was scrolled. */
+  startsAtTop?: boolean;
   /** Undefined unless the connection is live. */
   balance?: BalanceSection | undefined;
   readonly postBalance: () => void;
@@ -88,6 +90,14 @@ export class HealthPanels {
     const place = { viewColumn: vscode.ViewColumn.Active, preserveFocus };
     const panel = vscode.window.createWebviewPanel(HEALTH_VIEW, this.titleOf(connectionId), place);
     return inBackground(() => this.attach(panel, connectionId));
+  }
+
+  /** Brings the picture of the ensemble into view, and leaves the focus where it is. */
+  showPicture(connectionId: string): void {
+    const wasVisible = this.pages.get(connectionId)?.panel.visible;
+    const page = this.show(connectionId, { preserveFocus: true });
+    if (wasVisible) page.post({ type: 'scrollToTop' });
+    else page.startsAtTop = true;
   }
 
   /** Restores a panel after a window reload. */
@@ -161,7 +171,7 @@ export class HealthPanels {
     host.own(
       rollouts.onDidChange((id) => {
         followIfOwn(id);
-        // A rollout observes the servers itself. The tiles below its rows must not lag behind.
+        // A rollout observes the servers itself. The picture above its rows must not lag behind.
         const before = rows;
         rows = JSON.stringify(rollouts.get(connectionId)?.view.rows);
         if (rows !== before) void this.getSampler(connectionId)?.wake();
@@ -229,6 +239,8 @@ export class HealthPanels {
     const { executeCommand } = vscode.commands;
     switch (message.type) {
       case 'ready':
+        if (page.startsAtTop) page.post({ type: 'scrollToTop' });
+        page.startsAtTop = false;
         controller.postSnapshot();
         page.postLimits();
         return page.postBalance();

@@ -60,7 +60,7 @@ export const healthPage = (scene: () => HealthScene) =>
         .toEqual([expect.stringMatching(/^Local: ZooKeeper is working\./)]);
       await expect
         .poll(() => text('[data-tile="quorum"]'))
-        .toBe('Quorum 3 of 3 survives 1 failure ✓✓✓');
+        .toBe('Quorum 3 of 3 survives 1 failure');
       await expect.poll(() => page().locator('.tiles > div').count()).toBe(4);
       await button('Read Server Logs').waitFor();
       expect((await measureFirstScreen(workbench)).words).toBeLessThanOrEqual(120);
@@ -287,7 +287,7 @@ export const healthPage = (scene: () => HealthScene) =>
       const { id } = await scene().ensemble.leader();
       await expect
         .poll(() => text('[data-tile="quorum"]'))
-        .toMatch(/^Quorum 2 of 3 (cannot|may not) survive another failure ✓*✕✓*$/);
+        .toMatch(/^Quorum 2 of 3 (cannot|may not) survive another failure$/);
       await unfold(workbench, 'events');
       await expect
         .poll(() => text('[data-section="events"]'))

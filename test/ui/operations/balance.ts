@@ -9,8 +9,9 @@ import { startSsStandIn } from '../../tools/crowd/ssStandIn';
 import { longIt } from '../../tools/longIt';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import type { ZkEnsemble } from '../../tools/zookeeper/zkEnsemble.mjs';
+import { expectTruePicture, locateServers } from '../health/picture';
 import { accessibilityProblems } from '../support/accessibility';
-import { checkLayout, measureFirstScreen } from '../support/layout';
+import { checkLayout, measureFirstScreen, runInPage } from '../support/layout';
 import { connect, disconnect, local, type Scene } from '../support/scene';
 import { unfold } from '../support/sections';
 import { normalizeText } from '../support/text';
@@ -55,12 +56,28 @@ export const balance = (scene: () => Scene) =>
     const text = async (selector: string): Promise<string> =>
       normalizeText(await page().locator(selector).innerText()).replace(/\s+/g, ' ');
 
+    it('draws each server amid its clients, above the first finding', async () => {
+      const size = workbench.page.viewportSize();
+      await workbench.page.setViewportSize({ width: 1366, height: 768 });
+      const [first] = await expectTruePicture(workbench, ensemble);
+      expect(first).toMatch(/^Server 1 follower [01] client/);
+      expect(await page().getByRole('list', { name: 'Clients by server' }).ariaSnapshot()).toMatch(
+        /Server 1[^]*follower [01] client[^]*leader \d+ clients/,
+      );
+      await page().locator('[data-rule="clients-unbalanced"]').waitFor();
+      const spareHeight = `() =>
+        innerHeight - document.querySelector('[data-rule]').getBoundingClientRect().bottom`;
+      expect(await runInPage<number>(workbench, spareHeight)).toBeGreaterThan(0);
+      if (size) await workbench.page.setViewportSize(size);
+    });
+
     longIt('says on a short first screen that the clients are uneven', async () => {
       await expect
         .poll(() => text('[data-tile="clients"]'))
-        .toMatch(/^Clients [01] \/ \d+ \/ \d+ uneven$/);
+        .toMatch(/^Clients 6\d uneven = 1 client Server 1 /);
       await page().locator('[data-tile="limit"]').waitFor();
       expect((await measureFirstScreen(workbench)).words).toBeLessThanOrEqual(120);
+      await expect.poll(() => accessibilityProblems(workbench)).toEqual([]);
       await checkLayout(workbench, 'health');
     });
 
@@ -77,15 +94,6 @@ export const balance = (scene: () => Scene) =>
       await button('Count Watches…').click();
       await workbench.modal.getByRole('button', { name: 'Count Watches' }).click();
       await expect.poll(() => text('table[aria-label="Session"]')).toContain(`${id} 127.0.0.1 30`);
-    });
-
-    longIt('compares the clients of each server with an even share', async () => {
-      await unfold(workbench, 'balance');
-      await expect
-        .poll(() => text('table[aria-label="Clients by server"]'))
-        .toMatch(/Server 1 follower [01] 2\d /);
-      await expect.poll(() => accessibilityProblems(workbench)).toEqual([]);
-      await checkLayout(workbench, 'health-balance');
     });
 
     longIt('shows each manual round with its counts and commands', async () => {
@@ -105,7 +113,7 @@ export const balance = (scene: () => Scene) =>
       await workbench.notifications.clear();
     });
 
-    it('rebalances from the finding, which then clears', async () => {
+    it('rebalances from the finding, with the picture in view', async () => {
       const finding = page().locator('[data-rule="clients-unbalanced"]');
       await finding.getByRole('button', { name: 'Rebalance Clients…' }).click();
       await workbench.quickInput.option('Close Connections for Me…').waitFor();
@@ -114,11 +122,74 @@ export const balance = (scene: () => Scene) =>
       await workbench.quickInput.fill(ss.prefix);
       await workbench.quickInput.accept();
       await workbench.modal.getByText('Server 1: 0 → about 21').waitFor();
+      const scrollDown = `() => {
+        document.body.style.paddingBottom = '100vh';
+        scrollTo(0, 400);
+        return scrollY;
+      }`;
+      expect(await runInPage(workbench, scrollDown)).toBe(400);
       await workbench.modal.getByRole('button', { name: 'Rebalance' }).click();
+      await expect.poll(() => runInPage(workbench, '() => scrollY')).toBe(0);
       await finding.waitFor({ state: 'detached', timeout: 90_000 });
       await workbench.notifications.find(/Now about even\. Clients: \d+ \/ \d+ \/ \d+/);
       await workbench.notifications.clear();
       await waitForClients(ensemble, [crowd]);
       expect(Math.min(...(await countSessions(ensemble)))).toBeGreaterThanOrEqual(16);
+      await expectTruePicture(workbench, ensemble);
     });
+
+    it('keeps each server in its place when the leader stops, and then the quorum', async () => {
+      const places = await locateServers(workbench);
+      const leader = await ensemble.leader();
+      await leader.kill();
+      const successor = await ensemble.leader();
+      await waitForClients(ensemble, [crowd]);
+      const drawn = await expectTruePicture(workbench, ensemble);
+      expect(drawn[successor.id - 1]).toContain('leader');
+      expect(await locateServers(workbench)).toEqual(places);
+      await workbench.screenshot('picture-leader-stopped');
+
+      await successor.kill();
+      await page().getByRole('heading', { name: 'No quorum' }).waitFor();
+      await expectTruePicture(workbench, ensemble);
+      expect(await locateServers(workbench)).toEqual(places);
+      await workbench.screenshot('picture-no-quorum');
+    });
+
+    longIt(
+      'follows a rolling restart, in the same places',
+      async () => {
+        const places = await locateServers(workbench);
+        await Promise.all(ensemble.servers.map((server) => server.restart()));
+        await waitForClients(ensemble, [crowd]);
+        await expectTruePicture(workbench, ensemble);
+        await expect.poll(() => text('[data-tile="quorum"]')).toContain('3 of 3');
+        const leader = await ensemble.leader();
+        const heading = (name: string) =>
+          page().getByRole('heading', { name }).waitFor({ timeout: 90_000 });
+        await workbench.contextMenu(workbench.row('Uneven'), 'Manage Servers', 'Rolling Restart…');
+        await workbench.quickInput.pick('Guide Me…');
+        await workbench.modal.getByRole('button', { name: 'Restart', exact: true }).click();
+        const followers = ensemble.servers.filter((server) => server !== leader);
+        for (const [at, server] of [...followers, leader].entries()) {
+          await heading(`Restart server ${server.id}`);
+          await server.kill();
+          await ensemble.leader();
+          await waitForClients(ensemble, [crowd]);
+          await expectTruePicture(workbench, ensemble);
+          expect(await locateServers(workbench)).toEqual(places);
+          await workbench.screenshot(`picture-restart-${at + 1}`);
+          await server.restart();
+          // A rollout watches the servers after its first step and after its last.
+          if (at !== 1) await button('Continue Now').click({ timeout: 60_000 });
+        }
+
+        await heading('Uneven: the restart is complete');
+        const drawn = await expectTruePicture(workbench, ensemble);
+        expect(drawn[leader.id - 1]).toMatch(/ follower [01] client/);
+        expect(await locateServers(workbench)).toEqual(places);
+        await workbench.screenshot('picture-restarted');
+      },
+      300_000,
+    );
   });

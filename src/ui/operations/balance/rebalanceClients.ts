@@ -65,6 +65,8 @@ export interface RebalanceContext extends Pick<Services, 'ui' | 'withProgress' |
   readonly copy: (text: string) => PromiseLike<void>;
   /** Makes a read-only connection writable. */
   readonly allowChanges: () => PromiseLike<unknown>;
+  /** Shows each server with its clients, so that the user can watch them even out. */
+  readonly showServers: () => PromiseLike<unknown>;
   /** Called when a run has ended, however it ended, since clients may have moved. */
   readonly onDidRun: () => void;
 }
@@ -141,6 +143,7 @@ async function planAndRun(context: RebalanceContext): Promise<void> {
       prefix = choice.prefixText ?? prefix;
       if (!(await confirmPlan(context, plan, listNotes(choice, reading)))) continue;
       if (choice.prefixText && !context.prefix.read()) await context.prefix.save(prefix);
+      await context.showServers();
 
       const abort = new AbortController();
       return runPlan(context, plan, options, choice, abort).finally(() => {

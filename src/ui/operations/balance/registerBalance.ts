@@ -29,6 +29,11 @@ export function registerBalance(services: Services): Disposable {
       prefix: isLocal ? { ...setting, read: () => 'sudo' } : setting,
       allowChanges: () =>
         vscode.commands.executeCommand(Commands.connectionAllowChanges, session.id),
+      showServers: () =>
+        vscode.commands.executeCommand(Commands.healthShow, {
+          connectionId: session.id,
+          picture: true,
+        }),
       onDidRun: () => void inBackground(() => rollouts.get(session.id)?.updateFollowUp()),
       copy: (text) => vscode.env.clipboard.writeText(text),
     });

@@ -192,7 +192,7 @@ export class RolloutRun implements ShownRollout {
           reportError('rollout', error, this.services.log),
         );
       case 'rebalance':
-        // Health's bars show the clients moving.
+        // The result would hide Health's findings, and be out of date.
         void this.handle({ kind: 'close' });
         return vscode.commands.executeCommand(Commands.ensembleRebalance, { connectionId });
       case 'updateConnection':

@@ -66,7 +66,7 @@ describe.each([
       record: addSample.mock.calls.length > 0,
       limits: assessLimits({ observations }, 0).length > 0,
       chart: rows.last?.values.slice(0, CHARTS.length).some(Number.isFinite),
-      clients: buildTiles(readings, []).some(({ id }) => id === 'clients'),
+      clients: buildTiles(readings, []).some(({ id, value }) => id === 'clients' && value !== '–'),
       balance: checkServers(observations).passed.some(({ rule }) => rule === 'clients-unbalanced'),
       plan: checkPlan(planFor({}), observations).findings.some(
         ({ rule }) => rule === 'plan-exceeded',
@@ -78,14 +78,6 @@ describe.each([
   it('keeps the time of our own commit', () => {
     expect(buildTiles(readings, [])[1]?.value).toMatch(/^9\sms$/);
   });
-});
-
-it.each([
-  ['a load balancer', observe(() => ({ address: { isShared: true } }), { asked: [1] })],
-  ['ports that are all silent', observe(down)],
-])('marks no server as up or down for %s', (_, samples) => {
-  const readings = samples.map((sample) => ({ sample, window: undefined }));
-  expect(buildTiles(readings, [])[0]?.marks).toEqual([]);
 });
 
 it('takes a load balancer neither for the leader nor for a slow server', () => {

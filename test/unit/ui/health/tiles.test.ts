@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { MemberSample } from '../../../../src/domain/health/monitoring/ensembleSample';
 import { checkServers } from '../../../../src/domain/health/rules/serverRules';
+import type { HealthTile } from '../../../../src/protocol/limits';
 import { buildTiles } from '../../../../src/ui/health/tiles';
 import {
   answered,
@@ -11,7 +12,7 @@ import {
   unreachable,
 } from '../../domain/health/monitoring/samples';
 import { check, observe, only, standalone } from '../../domain/health/rules/claims/ensembles';
-import { clientsOn, observeClients, sampleFor } from '../../domain/operations/balance/surveys';
+import { clientsOn, observeClients } from '../../domain/operations/balance/surveys';
 import { silent } from '../../domain/operations/rollout/servers';
 
 const leader = answered('s1', 'leader');
@@ -39,11 +40,14 @@ it.each([
   expect(`${tile?.value}: ${tile?.detail}`).toBe(expected);
 });
 
-/** Returns each tile's text, and then the servers' marks. */
+const listMarks = (tiles: readonly HealthTile[]) =>
+  tiles.flatMap(({ picture }) => picture?.servers.map(({ mark }) => mark) ?? []);
+
+/** Returns each tile's text, and then the marks in the picture. */
 function readTiles(...members: MemberSample[]) {
   const sample = { ...ensembleOf(...members), list: listOf(1, 2, 3) };
   const tiles = buildTiles([{ sample, window: undefined }], check([sample]).findings);
-  return [...tiles.map(({ value, detail }) => `${value}: ${detail}`), tiles[0]?.marks?.join(' ')];
+  return [...tiles.map(({ value, detail }) => `${value}: ${detail}`), listMarks(tiles).join(' ')];
 }
 
 it.each([
@@ -54,24 +58,24 @@ it.each([
   const { findings } = check(samples);
   const readings = samples.map((sample) => ({ sample, window: undefined }));
   expect
-    .soft(buildTiles(readings, findings)[0]?.marks)
-    .toEqual(ids.map((id) => (id === 2 ? 'error' : 'healthy')));
+    .soft(listMarks(buildTiles(readings, findings)))
+    .toEqual(ids.map((id) => ['leader', 'blamed'][id - 1] ?? 'serving'));
   expect(findings[0]?.evidence.includes('don’t restart a working voter')).toBe(isAtRisk);
 });
 
 it('does not count a replaced host that is still in the connect string', () => {
   const old = { ...unreachable('old'), id: undefined, isVoter: undefined };
-  const [quorum, , marks] = readTiles(leader, follower, notAsked('s3'), old);
-  expect([quorum, marks]).toEqual(['2–3 of 3: fault tolerance unknown', 'healthy healthy unknown']);
+  const [quorum, , , marks] = readTiles(leader, follower, notAsked('s3'), old);
+  expect([quorum, marks]).toEqual(['2–3 of 3: fault tolerance unknown', 'leader serving unknown']);
 });
 
 it.each([
-  ['refused', '–'],
-  ['closedPort', 'Down'],
-] as const)('marks no server if all fail with "%s"', (failure, quorum) => {
+  ['refused', '–', 'unknown unknown unknown'],
+  ['closedPort', 'Down', 'down down down'],
+] as const)('keeps the picture if all servers fail with "%s"', (failure, quorum, marks) => {
   expect(readTiles(...[1, 2, 3].map((id) => silent(id, failure)))).toEqual([
     ...[quorum, '–', '–'].map((value) => `${value}: no server is responding`),
-    '',
+    marks,
   ]);
 });
 
@@ -83,21 +87,14 @@ it('never calls uneven clients balanced, even if a rollout hides the finding', (
 });
 
 it.each([
-  ['33 / 13 / 0: uneven', [33, 13, 0]],
-  ['94 / 90 / 116: ', [94, 90, 116]],
+  ['46: uneven', [33, 13, 0]],
+  ['300: ', [94, 90, 116]],
   ['500: ', [94, 90, 116, 100, 100]],
-  ['3 / 1 / 0: ', [3, 1, 0]],
+  ['4: ', [3, 1, 0]],
 ])('the client tile says "%s"', (expected, counts) => {
   const clients = clientsOn(...counts);
   const observations = observeClients(counts.length, clients, clients);
   const readings = observations.samples.map((sample) => ({ sample, window: undefined }));
   const tile = buildTiles(readings, checkServers(observations).findings)[2];
   expect(`${tile?.value}: ${tile?.detail}`).toBe(expected);
-});
-
-it('keeps the place of a server that is down in the client tile', () => {
-  const { members } = sampleFor(3, clientsOn(0, 25, 100));
-  const sample = ensembleOf(unreachable('s1'), ...members.slice(1));
-  const [, , tile] = buildTiles([{ sample, window: undefined }], []);
-  expect(tile).toMatchObject({ value: '– / 25 / 100', bars: [0, 0.25, 1] });
 });

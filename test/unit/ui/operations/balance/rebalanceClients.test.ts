@@ -29,6 +29,7 @@ function setUp(answers: Answer[], refusal?: 'readOnlyConnection', options = {}) 
     session: { id: 'prod', writer },
     target: { name: 'Prod', production: true, origin: 'user' },
     allowChanges: () => Promise.resolve((writer.refusal = undefined)),
+    showServers: () => Promise.resolve(),
     onDidRun,
     prefix: {
       read: () => saved.at(-1) ?? '',
