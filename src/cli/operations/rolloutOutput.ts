@@ -1,5 +1,6 @@
 import * as l10n from '../../base/l10n';
 import { formatTable } from '../../domain/common/columns';
+import { sentences } from '../../domain/common/joinText';
 import type {
   RolloutFollowUp,
   RolloutOutcome,
@@ -100,12 +101,12 @@ export function formatOutcome({ ending, carriedOut, explanation }: RolloutOutcom
  * @param connection the argument and the options that lead to these servers, such as `--ssh`
  */
 export function formatFollowUp(
-  { text, connectString }: RolloutFollowUp,
+  { text, loads, connectString }: RolloutFollowUp,
   connection: readonly string[],
 ): string {
   const command = l10n.t(
     'To even out the clients, run: {0}',
     formatCommandLine(['rebalance', ...connection]),
   );
-  return `\n${singleLine(text)}\n${singleLine(connectString ?? command)}\n`;
+  return `\n${singleLine(sentences(text, loads))}\n${singleLine(connectString ?? command)}\n`;
 }

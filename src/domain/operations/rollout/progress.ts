@@ -71,6 +71,8 @@ export interface RolloutFact {
 /** The next step for clients after a rollout: a new connect string, or else rebalancing. */
 export interface RolloutFollowUp {
   readonly text: string;
+  /** The clients of each server, for where there is no picture of them. */
+  readonly loads?: string;
   readonly connectString?: string;
 }
 

@@ -1,5 +1,5 @@
 import * as l10n from '../../../base/l10n';
-import { commaList, sentences } from '../../../domain/common/joinText';
+import { commaList } from '../../../domain/common/joinText';
 import { formatLongDuration } from '../../../domain/common/numbers';
 import { presenceOf } from '../../../domain/health/monitoring/ensembleModel';
 import { type EnsembleSample, memberAt } from '../../../domain/health/monitoring/ensembleSample';
@@ -59,9 +59,9 @@ export async function findFollowUp(
   const plan = await read.then(planRebalance, () => undefined);
   if (!plan || plan.moves.length === 0) return undefined;
 
-  const loads = l10n.t('Clients: {0}', formatLoads(plan, 'before'));
   return {
-    text: sentences(l10n.t('Clients don’t move back to a restarted server by themselves.'), loads),
+    text: l10n.t('Clients don’t move back to a restarted server by themselves.'),
+    loads: l10n.t('Clients: {0}', formatLoads(plan, 'before')),
   };
 }
 

@@ -229,9 +229,9 @@ it.each([
 });
 
 it('suggests a rebalance that connects in the same way', async () => {
-  fakeServers().findFollowUp.mockResolvedValue({ text: 'Uneven.' });
+  fakeServers().findFollowUp.mockResolvedValue({ text: 'Uneven.', loads: 'Clients: 9 / 0' });
   expect((await restart('--manual --tls')).stdout).toMatch(
-    /Receipt\n\nUneven.\n.*zkw rebalance dev --tls\n$/,
+    /Receipt\n\nUneven\. Clients: 9 \/ 0\n.*zkw rebalance dev --tls\n$/,
   );
 });
 
