@@ -1,6 +1,6 @@
 import type { HealthTile } from '../../src/protocol/limits';
 import { Bar, Sparkline, Tile, Tiles } from '../shared/components';
-import { Picture } from './picture';
+import { ServerPicture } from './picture';
 
 /** The picture of the ensemble, and the headline numbers beside it. */
 export function HealthTiles({ tiles }: { readonly tiles: readonly HealthTile[] }) {
@@ -9,7 +9,7 @@ export function HealthTiles({ tiles }: { readonly tiles: readonly HealthTile[] }
     <Tiles>
       {tiles.map(({ trend, fraction, picture, ...tile }) => (
         <Tile key={tile.id} {...tile}>
-          {(picture && <Picture {...picture} />) ??
+          {(picture && <ServerPicture {...picture} />) ??
             (trend && <Sparkline values={trend} />) ??
             (fraction !== undefined && <Bar fraction={fraction} />)}
         </Tile>

@@ -118,7 +118,12 @@ export interface HealthState {
   readonly planUri: string;
 }
 
-export type ToHealthPage = HealthSnapshot | HealthStep | { readonly type: 'scrollToTop' };
+/** Brings the picture of the ensemble into view. */
+export interface ScrollToTop {
+  readonly type: 'scrollToTop';
+}
+
+export type ToHealthPage = HealthSnapshot | HealthStep;
 
 export type FromHealthPage =
   | { readonly type: 'ready' | 'connect' | 'scan' | 'stopScan' | 'choosePlan' | 'export' | 'help' }

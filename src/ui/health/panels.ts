@@ -17,6 +17,7 @@ import type {
   FromHealthPage,
   HealthState,
   HealthStatus,
+  ScrollToTop,
   SessionsUpdate,
   ToHealthPage,
 } from '../../protocol/health';
@@ -52,7 +53,7 @@ import { loadWrittenSettings } from './writtenSettings';
 
 type HealthPanelServices = Omit<Services, 'samplers'> & { readonly samplers: EnsembleSamplers };
 
-type Update = ToHealthPage | BalanceUpdate | LimitsUpdate | SessionsUpdate;
+type Update = ToHealthPage | BalanceUpdate | LimitsUpdate | SessionsUpdate | ScrollToTop;
 
 interface HealthPage {
   readonly panel: vscode.WebviewPanel;

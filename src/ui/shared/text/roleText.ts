@@ -26,3 +26,10 @@ export function describeRole(role: ShownRole): string {
       return l10n.t('unknown role');
   }
 }
+
+/** Like `describeRole`, but in at most two words, which fit under a server in a picture. */
+export function describeRoleBriefly(role: ShownRole): string {
+  if (role === 'notServing') return l10n.t('not serving');
+  if (role === 'read-only') return l10n.t('read-only');
+  return role === 'connected' ? l10n.t('connected') : describeRole(role);
+}
