@@ -1,4 +1,6 @@
 // `npm run pictures` captures the manual's screenshots from the sample, so they stay accurate.
+// To retake some, select their tests: `npm run pictures -- -t 'the plan|tour'`. The tour joins the
+// frames that earlier runs left in `test/output/pictures/`.
 
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
@@ -16,7 +18,6 @@ import { findChromium } from '../tools/vscode/chromium.mjs';
 import { OUTPUT } from '../tools/vscode/server.mjs';
 import { cleanUpAfterFailures } from '../ui/support/failures';
 import { openSample, type Sample } from '../ui/support/sample';
-import { unfold } from '../ui/support/sections';
 import type { Workbench } from '../ui/support/workbench';
 
 /** The Marketplace does not accept SVG icons. */
@@ -256,7 +257,7 @@ describe('the static sample', () => {
     await register(client, 'inventory-8');
     await line('10.0.3.8:8080 joined').waitFor();
     await workbench.row('inventory-8').waitFor();
-    await capture(workbench, 'history', { from: 'sideBar' });
+    await screenshot(workbench, 'history', { from: 'sideBar' });
     await client.close();
     await workbench.closeEditors();
   });
@@ -287,23 +288,45 @@ describe('the live sample', () => {
     await workbench.inlineAction(workbench.row('Sample'), 'Show Health');
     await page.getByRole('button', { name: 'Rebalance Clients…' }).waitFor();
     await workbench.hideSideBar();
-    // Folding the first finding makes room for the clients' bars.
-    await page.locator('[data-rule] details[open] > summary').first().press('Enter');
-    await unfold(workbench, 'balance');
     await workbench.page.waitForTimeout(45_000); // collects the latency's trend
     await page.locator('h1').click();
-    await capture(workbench, 'health', { from: 'page', height: 645 });
+    await capture(workbench, 'health', { from: 'page', height: 610 });
   });
 });
 
 describe('the sample without its Solr problem', () => {
   const sample = useSample(false);
 
-  it('captures a restart in progress', async () => {
-    const { workbench, connectString } = sample();
-    const client = await connect(connectString);
+  beforeAll(async () => {
+    const client = await connect(sample().connectString);
     await deleteSubtree(client, SOLR as ZPath);
     await client.close();
+  });
+
+  it('captures the clients before and after a rebalance', async () => {
+    const { workbench } = sample();
+    const page = workbench.webview();
+    const rebalance = page.getByRole('button', { name: 'Rebalance Clients…' });
+    await workbench.inlineAction(workbench.row('Sample'), 'Show Health');
+    await rebalance.waitFor();
+    await workbench.hideSideBar();
+    await page.locator('[data-tile="limit"]').waitFor();
+    await page.getByText('reads/s').or(page.getByText('writes/s')).first().waitFor();
+    await page.locator('h1').click();
+    await screenshot(workbench, 'uneven', { from: 'page' });
+    await rebalance.click();
+    await (await workbench.quickInput.review()).press('Rebalance');
+    await workbench.notifications.find('Now about even');
+    await workbench.notifications.clear();
+    await rebalance.waitFor({ state: 'detached' });
+    await page.locator('h1').click();
+    await screenshot(workbench, 'even', { from: 'page' });
+    await workbench.closeEditors();
+    await workbench.openContainer();
+  });
+
+  it('captures a restart in progress', async () => {
+    const { workbench } = sample();
     const page = workbench.webview();
     await workbench.contextMenu(workbench.row('Sample'), 'Manage Servers', 'Rolling Restart…');
     await (await workbench.quickInput.review()).press('Restart');
@@ -313,9 +336,9 @@ describe('the sample without its Solr problem', () => {
     const progress = () => page.locator('.rollout').innerText();
     await expect.poll(progress, { interval: 20 }).toMatch(/stays up[^]*3 of 3/);
     // The findings below the remaining steps have nothing to do with the restart.
-    await capture(workbench, 'restart', { from: 'page', height: 332 });
+    await capture(workbench, 'restart', { from: 'page', height: 490 });
   });
 });
 
 it('joins the screenshots into the tour', () =>
-  publish('tour', ['keys', 'moved', 'history', 'files']));
+  publish('tour', ['keys', 'moved', 'history', 'files', 'uneven', 'even']));
