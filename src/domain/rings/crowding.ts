@@ -11,6 +11,7 @@ import {
   findBusiest,
   findWorstFailure,
   type HashedTraffic,
+  sortByHash,
   type Steps,
   sumLoads,
   withServerDown,
@@ -103,7 +104,8 @@ function hashSample({ rules, keyKind }: Placement, sample: Sample): HashedTraffi
     lo[i] = hash[1] ?? 0;
   }
 
-  const keys = { count, bytesAt, hi, lo, shares: new Float64Array(count).fill(1 / count) };
+  const shares = new Float64Array(count).fill(1 / count);
+  const keys = sortByHash({ count, bytesAt, hi, lo, shares });
   latestHashes.set(sample, { id, keys });
   return keys;
 }
