@@ -171,6 +171,8 @@ describe('the static sample', () => {
     await showRing(workbench);
     await workbench.hideSideBar();
     await workbench.webview().locator('#key-source').selectOption('pattern');
+    await workbench.webview().locator('#key-pattern').fill('user:{1..100000}');
+    await workbench.page.keyboard.press('Enter');
     await workbench.webview().locator('.dot').first().waitFor();
     await typeKey(workbench);
     await workbench.webview().getByRole('button', { name: 'Remove 10.0.0.39' }).click();

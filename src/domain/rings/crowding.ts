@@ -16,7 +16,7 @@ import {
   sumLoads,
   withServerDown,
 } from './placement/worstFailure';
-import { type RingRates, utilization, UTILIZATION_GOAL } from './rates';
+import { classifyUtilization, type RingRates, utilization, UTILIZATION_GOAL } from './rates';
 
 /** Our samples may take half of the margin above the goal. The rest is for keys that crowd more. */
 const MAX_SAMPLE_UTILIZATION = (1 + UTILIZATION_GOAL) / 2;
@@ -38,9 +38,14 @@ const TEXT_SAMPLES = [
 ];
 const ADDRESS_SAMPLES: Sample[] = [{ count: 2 ** 16, keyAt: (i) => `10.0.${i >> 8}.${i & 255}` }];
 
+/** Whether no keys can overload a server, because one could take all requests. */
+export const fitsOneServer = (rates: RingRates): boolean =>
+  classifyUtilization(utilization(rates, 1)) !== 'overloaded';
+
 /**
  * Whether sequential keys, such as numeric IDs, load a server much more than the hash space says:
  * by the whole margin above the goal, or so that it comes close to its capacity at these rates.
+ * It doesn't count if one server could take the whole load.
  * @param triesFailures whether the pool also counts with one server down
  */
 export function* crowdsSimilarKeys(
@@ -48,7 +53,7 @@ export function* crowdsSimilarKeys(
   rates: RingRates,
   triesFailures: boolean,
 ): Steps<boolean> {
-  if (mixesKeys(placement.rules.key)) return false;
+  if (fitsOneServer(rates) || mixesKeys(placement.rules.key)) return false;
 
   const pools = [placement, ...(triesFailures ? yield* dropWorstServer(placement) : [])];
   const spaces = pools.map((pool) => pool.shares());

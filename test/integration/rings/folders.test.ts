@@ -120,7 +120,7 @@ it('says that it hashes the values, and hashes the names on request', async () =
   page.controller.receive({ type: 'setFormat', kind: 'names' });
   await page.shows(names);
   expect(page.latest.snapshot?.state?.reason).toContain('the hash of a text such as “cache-1#0”');
-  expect(page.latest.snapshot?.state?.caveats).toEqual([]);
+  expect(page.latest.snapshot?.state?.caveats).toEqual([expect.stringContaining('a few keys')]);
   expect(page.owners()).toEqual(homemadeOwners(names));
   expect((await place('/named', '--layout', 'names')).owners).toEqual(homemadeOwners(names));
 });

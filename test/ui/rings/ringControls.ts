@@ -268,6 +268,7 @@ export const ringControls = (scene: () => Scene) =>
 
     it('places, lists and searches 100,000 keys', async () => {
       await choose('#key-source', 'From a pattern');
+      await write('#key-pattern', 'user:{1..100000}');
       await page().locator('body[data-placed="100000"]').waitFor();
       await toggle('keys');
       await expect.poll(() => texts('.key-list > .note')).toEqual(['100,000 keys']);

@@ -83,6 +83,8 @@ export const ringKeys = (scene: () => Scene) =>
       await workbench.contextMenu(row, 'Show Hash Ring');
       await page().locator('#preset').selectOption('ring');
       await page().locator('#key-source').selectOption('pattern');
+      await page().locator('#key-pattern').fill('user:{1..100000}');
+      await workbench.page.keyboard.press('Enter');
       await page().getByText('The dots are a sample: 300 of 100,000 keys.').waitFor();
       await page().locator('[data-section="keys"] > summary').click();
       await page().locator('#key-pattern').fill('test_key_{0..99}');

@@ -1,7 +1,7 @@
 import * as l10n from '../../../../base/l10n';
 import { doublePoints, equal, float32Points } from './counts';
 import { MD5, spymemcachedHashes } from './hashNames';
-import { choiceOption, integerOption, numberValue, textValue } from './options';
+import { choiceOption, integerOption, numberValue, textValue, tuneHash } from './options';
 import { hashedRing, md5Ring } from './ringRules';
 import { type Definition, type Input, type PlacementRules, weightOf } from './rules';
 import { type VnodePrefix, withoutMemcachedPort } from './vnodes';
@@ -44,6 +44,7 @@ export const java: readonly Definition[] = [
       source: 'dustin/java-memcached-client@fd1447f KetamaNodeLocator, KetamaNodeKeyFormatter',
       status: 'proved',
       picture: 'ring',
+      tuning: tuneHash('KETAMA_HASH'),
       weighted: true,
     },
     rules: spymemcached,

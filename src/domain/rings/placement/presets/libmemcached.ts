@@ -3,7 +3,7 @@ import type { PlacedServer } from '../lookup/points';
 import type { Preset, Warning } from '../types';
 import { float32Points, libketamaPoints } from './counts';
 import { libmemcachedHashes, MD5 } from './hashNames';
-import { choiceOption, textValue } from './options';
+import { choiceOption, textValue, tuneHash } from './options';
 import { hashedRing, md5Ring, moduloRules } from './ringRules';
 import {
   type Definition,
@@ -32,6 +32,7 @@ const preset = (
   title,
   description,
   options: [hashOption],
+  ...(!more.options && { tuning: tuneHash('md5') }),
   source: 'awesomized/libmemcached@374774d src/libmemcached/hosts.cc, hash.cc',
   status: 'proved',
   picture: 'ring',

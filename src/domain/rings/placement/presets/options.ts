@@ -36,3 +36,8 @@ export const textOption = (name: string, help: string): PresetOption => ({
 export const textValue = (options: Options, name: string): string => String(options[name] ?? '');
 export const numberValue = (options: Options, name: string): number => Number(options[name] ?? 0);
 export const flagValue = (options: Options, name: string): OptionValue => options[name] === true;
+
+/** Returns the tuning of a library whose cure for a weak hash is this value of its `hash` option. */
+export const tuneHash = (hash: string) => ({
+  hashes: [{ line: `hash=${hash}`, options: { hash } }],
+});

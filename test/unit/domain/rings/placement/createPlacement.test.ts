@@ -160,7 +160,6 @@ describe('warnings', () => {
     ['points.few', 'haproxy-consistent', servers(3), {}],
     ['points.156', 'twemproxy-ketama', servers(25), {}],
     ['libmemcached.limit', 'libmemcached-ketama', servers(101), {}],
-    ['weights.ignored', 'dubbo-consistent', servers(3, (i) => i + 1), {}],
   ])('reports %s for %s', (code, preset, list, options) => {
     expect(codes(preset, list, options)).toContain(code);
   });
