@@ -292,7 +292,7 @@ describe('the live sample', () => {
     await workbench.hideSideBar();
     await workbench.page.waitForTimeout(45_000); // collects the latency's trend
     await page.locator('h1').click();
-    await capture(workbench, 'health', { from: 'page', height: 610 });
+    await capture(workbench, 'health', { from: 'page', height: 590 });
   });
 });
 
@@ -337,8 +337,8 @@ describe('the sample without its Solr problem', () => {
     // The pause after the first server lasts seconds, which a locator's intervals could miss.
     const progress = () => page.locator('.rollout').innerText();
     await expect.poll(progress, { interval: 20 }).toMatch(/stays up[^]*3 of 3/);
-    // The findings below the remaining steps have nothing to do with the restart.
-    await capture(workbench, 'restart', { from: 'page', height: 490 });
+    // The findings below the servers have nothing to do with the restart.
+    await capture(workbench, 'restart', { from: 'page', height: 460 });
   });
 });
 
