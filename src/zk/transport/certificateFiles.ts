@@ -75,7 +75,7 @@ export async function checkFiles(
     if (file === undefined) continue;
 
     const content = await tryRead(file, files);
-    const material = content && detectKeyMaterial(content);
+    const material = content && (await detectKeyMaterial(content));
     if (!material) return { kind: 'unreadable', file };
 
     const isTrustStore = file === tls.caFile && material.kind === 'pkcs12';

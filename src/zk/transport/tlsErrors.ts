@@ -33,3 +33,13 @@ export function rewordSocketError(error: Error, caFile: string | undefined): voi
         : l10n.t('the server refused the TLS connection ({0})', alert);
   }
 }
+
+/**
+ * Whether a reason means a wrong passphrase. OpenSSL, BoringSSL, `node-forge` and `jks-js` give no
+ * better signal than their messages.
+ */
+export function isWrongPassphrase(reason: string): boolean {
+  return /mac verify|bad.decrypt|(bad|incorrect|invalid|wrong).password|cannot recover key/i.test(
+    reason,
+  );
+}
