@@ -22,6 +22,10 @@ describe('matchesPath', () => {
     ['/n?de', '/nde', false],
     ['**', '/', true],
     ['/a.c', '/abc', false],
+    ['/hosts[0]/*', '/hosts[0]/.a', true],
+    ['/hosts[0]/*', '/hosts0/a', false],
+    ['/{a,b}/+(c)', '/{a,b}/+(c)', true],
+    ['/config/*', '/config', false],
   ])('matching %s against %s is %s', (pattern, path, expected) => {
     expect(matchesPath(pattern, path)).toBe(expected);
   });
