@@ -1,38 +1,19 @@
 import { once } from 'node:events';
 import { lstat, mkdtemp } from 'node:fs/promises';
-import {
-  type AddressInfo,
-  connect,
-  createServer,
-  type NetConnectOpts,
-  type Socket,
-} from 'node:net';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Interface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { getEnvironmentData, isMainThread, setEnvironmentData } from 'node:worker_threads';
-import { errorWithCode } from '../../base/assert';
 import { abortable } from '../../base/async';
 import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
-import { formatHost, type HostPort } from '../api/connectString';
+import type { HostPort } from '../api/connectString';
 import { openAskpass } from './askpass';
 import { type SshAsker, SshLogin } from './sshLogin';
 import { connectThroughMaster, findSshMaster } from './sshMaster';
 import { getTunnel, type TunnelLaunch } from './tunnel';
-
-/**
- * SOCKS5 (RFC 1928) messages: a greeting with no authentication, then CONNECT to a remotely
- * resolved host name.
- */
-const HELLO = Buffer.from([5, 1, 0]);
-const CONNECT = [5, 1, 0, 3];
-/**
- * The size of ssh's SOCKS reply: version, status, a reserved byte, and always an IPv4 address and
- * port.
- */
-const REPLY_BYTES = 10;
 
 /**
  * The user's SSH config may forward ports that another `ssh` process has already bound, so a
@@ -107,6 +88,7 @@ export async function connectThroughSsh(
   signal: AbortSignal,
   listenerKind: ListenerKind = DEFAULT_LISTENER,
 ): Promise<Socket> {
+  const { openSocks } = await import('./socks');
   const path = await findMainThreadSocket(host);
   if (path !== undefined) return openSocks({ path }, target, timeoutMs, signal);
 
@@ -177,68 +159,6 @@ async function prepareLaunch(
       return endpoint;
     },
   };
-}
-
-/**
- * Performs the SOCKS handshake. It needs a timeout because ssh replies only once the server
- * accepts, and waits for minutes if the server is down.
- */
-async function openSocks(
-  endpoint: NetConnectOpts,
-  target: HostPort,
-  timeoutMs: number,
-  signal: AbortSignal,
-): Promise<Socket> {
-  signal.throwIfAborted(); // it may have aborted during the SSH login
-  const socket = connect(endpoint);
-  const onAbort = (): void => void socket.destroy(signal.reason as Error);
-
-  const timeoutMessage = l10n.t(
-    '{0} did not accept the connection within {1} ms',
-    formatHost(target),
-    timeoutMs,
-  );
-  const timeoutError = errorWithCode('ETIMEDOUT', timeoutMessage);
-  const timer = setTimeout(() => socket.destroy(timeoutError), timeoutMs);
-  signal.addEventListener('abort', onAbort, { once: true });
-
-  try {
-    const name = Buffer.from(target.host);
-    const { port: to } = target;
-    socket.write(HELLO);
-    await read(socket, 2, l10n.t('the SSH tunnel was closed'));
-    socket.write(Buffer.from([...CONNECT, name.length, ...name, to >> 8, to & 0xff]));
-    // If it can't reach the server, OpenSSH closes the socket instead of replying with a failure.
-    const unreachable = l10n.t('{0} cannot be reached from the SSH host', formatHost(target));
-    const reply = await read(socket, REPLY_BYTES, unreachable);
-    if (reply[1] === 0) return socket;
-    throw new UserError(unreachable);
-  } catch (error) {
-    socket.destroy();
-    throw error;
-  } finally {
-    clearTimeout(timer);
-    signal.removeEventListener('abort', onAbort);
-  }
-}
-
-function read(socket: Socket, length: number, closedMessage: string): Promise<Buffer> {
-  return new Promise((done, fail) => {
-    const stop = (): void => {
-      socket.off('readable', take).off('error', fail).off('close', onClose);
-    };
-
-    const take = (): void => {
-      const bytes = socket.read(length) as Buffer | null;
-      if (!bytes) return;
-      stop();
-      done(bytes);
-    };
-
-    const onClose = (): void => fail(new UserError(closedMessage));
-    socket.on('readable', take).on('error', fail).on('close', onClose);
-    take();
-  });
 }
 
 /** Reserves a socket path or port for the SOCKS listener of one `ssh` process. */
