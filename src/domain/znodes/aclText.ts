@@ -2,6 +2,7 @@ import * as l10n from '../../base/l10n';
 import { commaList } from '../common/joinText';
 import { invalid, type Problem, type Result } from '../common/problem';
 import { ALL_PERMISSIONS, PERMISSIONS, type AclEntry } from './acl';
+import { parseNetwork } from './connection/address';
 import { displayName } from './displayName';
 
 /** The permission letters, in the order that `zkCli` prints them. */
@@ -101,7 +102,8 @@ export function validateAclEntry({ scheme, id, permissions }: AclEntry): string 
         ? l10n.t('“{0}” is a placeholder for a hash that the server hides.', entry)
         : l10n.t('“{0}”: the id must be a user, a colon and a Base64 hash.', entry);
     case 'ip':
-      if (isAddress(id)) return undefined;
+      // The server allows leading zeros, and reads such numbers as decimal.
+      if (parseNetwork(id.replace(/\b0+(?=\d)/g, ''))) return undefined;
       return l10n.t('“{0}”: the id must be an IP address, optionally with /bits.', entry);
     default:
       return id === '' ? l10n.t('“{0}”: the id is missing.', entry) : undefined;
@@ -138,15 +140,6 @@ function parsePermissions(letters: string): number | undefined {
   }
 
   return bits;
-}
-
-/** Whether the text is an IPv4 or IPv6 address with an optional CIDR prefix length. */
-function isAddress(text: string): boolean {
-  const [, address = '', bits] = /^([^/]*)(?:\/(\d{1,3}))?$/.exec(text) ?? [];
-  const numbers = address.split('.');
-  const isV4 = numbers.length === 4 && numbers.every((n) => /^\d{1,3}$/.test(n) && Number(n) < 256);
-  const isV6 = address.includes(':') && /^[\da-f:.]+$/i.test(address);
-  return (isV4 || isV6) && Number(bits ?? 0) <= (isV4 ? 32 : 128);
 }
 
 /** Names the identity that an ACL entry applies to. */

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { isIP } from 'node:net';
 import { ALL_PERMISSIONS, isAnyone, PERMISSIONS, type AclEntry } from '../../domain/znodes/acl';
+import { isInNetwork, parseNetwork } from '../../domain/znodes/connection/address';
 import { ZkError } from '../../zk/api/errors';
 
 /** An identity that a connection has authenticated as. */
@@ -94,24 +94,7 @@ function isValid(entry: AclEntry): boolean {
   const { scheme, id } = entry;
   if (isAnyone(entry)) return true;
   if (scheme === 'digest') return DIGEST_ID.test(id);
-  return scheme === 'ip' && parseCidr(id) !== undefined;
-}
-
-/** Whether an IPv4 address lies in `a.b.c.d` or `a.b.c.d/bits`. */
-function isInNetwork(address: string, network: string): boolean {
-  const range = parseCidr(network);
-  const host = parseCidr(address);
-  if (range === undefined || host === undefined) return false;
-
-  const ignored = 2 ** (32 - range.bits);
-  return Math.floor(host.address / ignored) === Math.floor(range.address / ignored);
-}
-
-function parseCidr(text: string): { address: number; bits: number } | undefined {
-  const [address = '', mask] = text.split('/', 2);
-  const bits = mask === undefined ? 32 : Number(mask);
-  if (isIP(address) !== 4 || !Number.isInteger(bits) || bits < 0 || bits > 32) return undefined;
-  return { address: address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0), bits };
+  return scheme === 'ip' && parseNetwork(id)?.bytes.length === 4;
 }
 
 function isSameEntry(a: AclEntry, b: AclEntry): boolean {

@@ -48,6 +48,7 @@ describe('ACL parsing and formatting', () => {
     ['digest:bob:secret:r', 'Base64 hash'],
     ['digest:bob:x:r', 'placeholder'],
     ['ip:10.0.0.256:r', 'IP address'],
+    ['ip:10.0.0.1:2181:r', 'IP address'],
     ['ip:10.0.0.0/33:r', 'IP address'],
     ['sasl::r', 'id is missing'],
     [`world:anyone:r,digest:${HASH}:r`, 'Base64 hash'],
