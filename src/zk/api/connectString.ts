@@ -3,6 +3,7 @@ import { parseRegistryAddress } from '../../domain/applications/dubbo/registryAd
 import { invalid, isProblems, type Problem, type Result } from '../../domain/common/problem';
 import { gatewayOf, type AddressMap } from '../../domain/znodes/connection/addressMap';
 import { hasAddressPassword } from '../../domain/znodes/connection/addressPassword';
+import { isLoopbackHost } from '../../domain/znodes/connection/loopback';
 import { findPathProblem, type PathProblem } from '../../domain/znodes/path';
 
 export const DEFAULT_PORT = 2181;
@@ -245,10 +246,7 @@ export function hostsOf(connectString: string): readonly HostPort[] {
 
 /** Whether every host is a loopback address or `localhost`. */
 export function isLoopback({ hosts }: ConnectString): boolean {
-  return hosts.every(
-    ({ host }) =>
-      host === '::1' || host.toLowerCase() === 'localhost' || /^127(\.\d{1,3}){3}$/.test(host),
-  );
+  return hosts.every(({ host }) => isLoopbackHost(host));
 }
 
 /**

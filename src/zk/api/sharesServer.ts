@@ -1,5 +1,7 @@
+import { bareHost } from '../../domain/common/serverLine';
 import { gatewayOf } from '../../domain/znodes/connection/addressMap';
 import type { ConnectionProfile } from '../../domain/znodes/connection/connection';
+import { isOwnHost } from '../../domain/znodes/connection/loopback';
 import { applyAddressMap, hostsOf, type HostPort } from './connectString';
 
 export type Route = Pick<ConnectionProfile, 'connectString' | 'addressMap'>;
@@ -27,20 +29,20 @@ export function isForwardable(route: Route): boolean {
 export const isAllLocal = ({ connectString, addressMap }: Route): boolean =>
   gatewayOf(addressMap) === undefined &&
   hostsOf(connectString).every((server) =>
-    LOCAL.test(canonicalHost(applyAddressMap(server, addressMap).host)),
+    isLocal(canonicalHost(applyAddressMap(server, addressMap).host)),
   );
 
-/** Loopback and wildcard addresses in canonical form. Both reach the local machine. */
-const LOCAL = /^(?:localhost|127(?:\.\d+){3}|0\.0\.0\.0|\[::1?\])$/;
+/** Loopback and wildcard addresses both reach the local machine. */
+const isLocal = (canonical: string): boolean => isOwnHost(bareHost(canonical));
 
 function serverAddresses(route: Route): string[] {
   const gateway = gatewayOf(route.addressMap);
   // Behind a gateway, localhost is the gateway itself.
   const sshHost = gateway?.startsWith('ssh:') && canonicalHost(new URL(gateway).hostname);
-  const localHost = sshHost && !LOCAL.test(sshHost) ? sshHost : (gateway ?? 'localhost');
+  const localHost = sshHost && !isLocal(sshHost) ? sshHost : (gateway ?? 'localhost');
   return listServers(route).map(({ host, port }) => {
     const name = canonicalHost(host);
-    return `${LOCAL.test(name) ? localHost : name}:${port}`;
+    return `${isLocal(name) ? localHost : name}:${port}`;
   });
 }
 

@@ -4,7 +4,7 @@ import { parseZooCfg } from '../../capacity/config/common/zooCfgParse';
 import { isVoteKey } from '../../common/quorum';
 import { formatServerLine, readServerEntry, type ServerEntry } from '../../common/serverLine';
 import { splitAddress } from '../../znodes/connection/address';
-import { isOwnHost } from '../../znodes/connection/identity';
+import { isOwnHost } from '../../znodes/connection/loopback';
 import { sampleOf } from '../monitoring/ensembleSample';
 import { knownValue, type ServerObservations } from '../monitoring/observations';
 

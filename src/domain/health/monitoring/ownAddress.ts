@@ -1,8 +1,7 @@
 import { isWildcardAddress } from '../../common/serverLine';
 import { splitAddress } from '../../znodes/connection/address';
-import { isOwnHost } from '../../znodes/connection/identity';
+import { isLocalhost, isOwnHost } from '../../znodes/connection/loopback';
 import type { MemberSample } from './ensembleSample';
-import { isLocalhost } from './presence';
 import type { MemberList } from './selfReport';
 
 /** A server, at the address by which we reach it. */

@@ -1,32 +1,25 @@
-import { BlockList, isIPv6 } from 'node:net';
 import { raceTimeout } from '../../../base/async';
 import { isProblems } from '../../../domain/common/problem';
+import { isInNetwork } from '../../../domain/znodes/connection/address';
 import {
   ensembleOfHost,
   gatewayOf,
   parseKubernetesGateway,
   withGateway,
 } from '../../../domain/znodes/connection/addressMap';
+import { isLoopbackHost } from '../../../domain/znodes/connection/loopback';
 import { type HostPort, parseConnectString, applyAddressMap } from '../../../zk/api/connectString';
 import type { ConnectionRoute } from '../../../zk/sessions';
 import { resolve } from '../../../zk/transport/dial';
 
-/** Loopback, and the private ranges of RFC 1918, RFC 6598 and RFC 4193. */
-const RANGES = [
-  ['127.0.0.0/8', '::1/128'],
-  ['10.0.0.0/8'],
-  ['172.16.0.0/12'],
-  ['192.168.0.0/16'],
-  ['100.64.0.0/10'],
-  ['fc00::/7'],
-].map((networks) => {
-  const list = new BlockList();
-  for (const [address = '', prefix] of networks.map((network) => network.split('/'))) {
-    list.addSubnet(address, Number(prefix), familyOf(address));
-  }
-
-  return list;
-});
+/** The private ranges of RFC 1918, RFC 6598 and RFC 4193. */
+const PRIVATE_RANGES = [
+  '10.0.0.0/8',
+  '172.16.0.0/12',
+  '192.168.0.0/16',
+  '100.64.0.0/10',
+  'fc00::/7',
+];
 const LOOKUP_MS = 2_000;
 
 /** How to reach an ensemble's servers, and which hosts may be contacted. */
@@ -95,10 +88,5 @@ function parseHosts(connectString: string): readonly HostPort[] {
 }
 
 const shareRange = (...addresses: readonly string[]): boolean =>
-  RANGES.some((range) =>
-    addresses.every((address) => !address.includes('%') && range.check(address, familyOf(address))),
-  );
-
-function familyOf(address: string): 'ipv4' | 'ipv6' {
-  return isIPv6(address) ? 'ipv6' : 'ipv4';
-}
+  addresses.every(isLoopbackHost) ||
+  PRIVATE_RANGES.some((range) => addresses.every((address) => isInNetwork(address, range)));

@@ -18,10 +18,10 @@ import {
   compareData,
   compareEnsembles,
   isDistinctiveHost,
-  isOwnHost,
   parseIdentity,
   type EnsembleIdentity,
 } from '../../../domain/znodes/connection/identity';
+import { isOwnHost } from '../../../domain/znodes/connection/loopback';
 import {
   isProtected,
   isSameReport,

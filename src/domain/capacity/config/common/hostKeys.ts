@@ -1,5 +1,7 @@
 // Machine-specific keys, which an existing `zoo.cfg` may already set.
 
+import { bareHost } from '../../../common/serverLine';
+import { isOwnHost } from '../../../znodes/connection/loopback';
 import type { EvaluatedPlan } from '../../report/plan';
 import { type PlannedServer, PORTS } from './servers';
 import { cfgNumber, cfgValue, type ZooCfg } from './zooCfgParse';
@@ -21,10 +23,9 @@ export const PORT_KEYS = ['clientPort', 'secureClientPort'].flatMap((key) => [
 
 /** Returns the bind address keys whose value is specific to the machine that the file came from. */
 export const hostSpecificAddressKeys = (cfg: ZooCfg): string[] =>
-  PORT_KEYS.filter((key) => key.endsWith('Address') && !SHARED.test(cfgValue(cfg, key) ?? '::'));
-
-/** Wildcard and loopback addresses, which are valid on every machine. */
-const SHARED = /^\[?(?:0\.0\.0\.0|::1?|127\..*|localhost)\]?$/;
+  PORT_KEYS.filter(
+    (key) => key.endsWith('Address') && !isOwnHost(bareHost(cfgValue(cfg, key) ?? '::')),
+  );
 
 /**
  * Lets new servers start behind NAT. Existing servers may be bound to a private network on purpose,
@@ -32,7 +33,7 @@ const SHARED = /^\[?(?:0\.0\.0\.0|::1?|127\..*|localhost)\]?$/;
  */
 export const listenKeys = (servers: readonly PlannedServer[], { values }: ZooCfg): ConfigKey[] =>
   values.has(LISTEN_KEY.key) ||
-  (values.size === 0 && !servers.some(({ line }) => SHARED.test(line.host)))
+  (values.size === 0 && !servers.some(({ line }) => isOwnHost(line.host)))
     ? [LISTEN_KEY]
     : [];
 

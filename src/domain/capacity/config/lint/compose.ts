@@ -1,5 +1,6 @@
 import * as l10n from '../../../../base/l10n';
-import { isWildcardAddress, readServerEntry, serverId } from '../../../common/serverLine';
+import { readServerEntry, serverId } from '../../../common/serverLine';
+import { isLoopbackHost, isOwnHost } from '../../../znodes/connection/loopback';
 import { oneLine } from '../common/text';
 import { type CfgRange, parseZooCfg } from '../common/zooCfgParse';
 import {
@@ -15,8 +16,6 @@ import { lintZooCfg } from './lint';
 const IMAGE_LINES = ['dataDir=/data', 'dataLogDir=/datalog', 'initLimit=5', 'syncLimit=2'];
 /** These lists work, and a resize passes through them. */
 const ADVICE_ON_SIZE = ['twoVoters', 'evenVoters'];
-
-const LOOPBACK = /^(?:localhost|127(?:\.\d+){3})(?::|$)/;
 
 type RangeFinder = (start: number, end: number) => CfgRange;
 
@@ -78,7 +77,11 @@ function lintServerList(
 /** Flags a list that has only loopback addresses, so that each container calls itself. */
 function lintLoopback(service: ComposeService, text: string, rangeOf: RangeFinder): LintFinding[] {
   const entries = listServers(service);
-  if (entries.length < 2 || !entries.every(({ value }) => LOOPBACK.test(value))) return [];
+  const isAllLoopback = entries.every(({ key, value }) => {
+    const entry = readServerEntry(key, value);
+    return typeof entry === 'object' && isLoopbackHost(entry.line.host);
+  });
+  if (entries.length < 2 || !isAllLoopback) return [];
 
   const message = l10n.t(
     'In a container, localhost is only that container, so these servers can’t find each other. Use the services’ names.',
@@ -105,8 +108,7 @@ const listPeerAddresses = (service: ComposeService): string[] =>
     if (typeof entry !== 'object') return [];
 
     const { host, quorumPort } = entry.line;
-    const isOwn = isWildcardAddress(host) || LOOPBACK.test(host);
-    return isOwn ? [] : `${host}:${quorumPort}`;
+    return isOwnHost(host) ? [] : `${host}:${quorumPort}`;
   });
 
 function lintMyId(

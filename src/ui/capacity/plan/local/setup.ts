@@ -11,6 +11,7 @@ import {
   readServerEntry,
   type ServerEntry,
 } from '../../../../domain/common/serverLine';
+import { isLocalhost } from '../../../../domain/znodes/connection/loopback';
 
 /** A local server, defined by a folder that contains its `zoo.cfg`. */
 export interface LocalServer {
@@ -22,8 +23,6 @@ export interface LocalServer {
   /** The `server.N` entries in its config. Empty for a standalone server. */
   readonly members: readonly ServerEntry[];
 }
-
-const LOOPBACK = /^(127\.0\.0\.1|localhost|::1)$/;
 
 /**
  * Parses and validates a server's `zoo.cfg`. `id` is the content of its `myid` file, or empty if
@@ -120,5 +119,5 @@ function isLoopbackOnly(cfg: ZooCfg): boolean {
     const values = getValues(cfg, key);
     return values.length === 0 ? [undefined] : values;
   });
-  return [...hosts, ...addresses].every((host) => host !== undefined && LOOPBACK.test(host));
+  return [...hosts, ...addresses].every((host) => host !== undefined && isLocalhost(host));
 }
