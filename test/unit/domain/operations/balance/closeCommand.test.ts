@@ -1,3 +1,5 @@
+import { execFileSync } from 'node:child_process';
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isProblems } from '../../../../../src/domain/common/problem';
 import {
@@ -5,6 +7,7 @@ import {
   buildCloseCommand,
   parsePrefix,
 } from '../../../../../src/domain/operations/balance/closeCommand';
+import { ON_POSIX } from '../../../../tools/posix';
 
 const SERVER = { host: '10.0.0.1', port: 2181 };
 
@@ -85,5 +88,60 @@ describe('command prefixes', () => {
 
   it.each(['', ' ', '{host} sudo', '/bin/{host}', `ssh 'a`])('reject %j', (text) => {
     expect(isProblems(parsePrefix(text))).toBe(true);
+  });
+
+  it.each([
+    [String.raw`ssh {host} "su - zk -c \"tail zk.log\""`, String.raw`\"`],
+    [String.raw`ssh -i /my\ keys/id {host}`, '\\ '],
+    [String.raw`find . -name \*.log`, String.raw`\*`],
+    [String.raw`restart "C:\logs\" {id}`, String.raw`\"`],
+    ['kubectl -n $NAMESPACE exec zk-{id} --', '$NAMESPACE'],
+    ['ssh {host} "kill $(cat zk.pid)"', '$('],
+    ['docker logs zk{id} 2>/dev/null', '>'],
+    ['ssh {host} sudo # as root', '#'],
+    ['ssh {host} cd /tmp && sudo', '&&'],
+    ['stop {id}\nstart {id}', '↵'],
+  ])('refuse %j, which a shell would read differently', (text, syntax) => {
+    expect(parsePrefix(text)).toMatchObject([
+      { message: expect.stringContaining(`so ${syntax} has no effect`) as string },
+    ]);
+  });
+
+  it.each([
+    String.raw`C:\zk\restart.exe`,
+    String.raw`C:\Users\me\.ssh\id`,
+    String.raw`C:\logs\{host}\*.log`,
+    String.raw`.\restart.cmd`,
+    String.raw`脚本\重启.cmd`,
+    String.raw`\\files\c$\zk\restart.ps1`,
+    String.raw`-File=..\restart.ps1`,
+    String.raw`CORP\ann@{host}`,
+    '~/.ssh/id',
+    '/var/log/zk-*.out',
+  ])('keep the path %s', (path) => {
+    expect(parsePrefix(`run ${path} "${path}"`)).toEqual({ words: ['run', path, path] });
+  });
+
+  it('keep a quoted Windows path with spaces and parentheses', () => {
+    const path = String.raw`C:\Program Files (x86)\zk\.bin\restart.exe`;
+    expect(parsePrefix(`"${path}" {id}`)).toEqual({ words: [path, '{id}'] });
+  });
+
+  it('are either refused or split as sh splits them', ON_POSIX, () => {
+    const unit = fc.constantFrom(...`aa  ''""\\$#;>(*=`.split(''), '`', '\n');
+    const accepted = fc
+      .sample(fc.string({ unit, maxLength: 8 }), 3_000)
+      .map((text) => `run ${text} end`)
+      // These backslashes may be in Windows paths.
+      .filter((text) => !/\\a|[\s"=]\\\\/.test(text))
+      .flatMap((text) => {
+        const parsed = parsePrefix(text);
+        return isProblems(parsed) ? [] : { text, words: parsed.words };
+      });
+    expect(accepted.length).toBeGreaterThan(300);
+
+    const script = accepted.map(({ text }) => `printf '%s|' ${text}; printf '@'`).join('\n');
+    const printed = execFileSync('sh', ['-f'], { input: script, encoding: 'utf8' }).split('@');
+    expect(accepted.filter(({ words }, at) => `${words.join('|')}|` !== printed[at])).toEqual([]);
   });
 });

@@ -47,7 +47,7 @@ it('lists only the hosts that the command would run for', () => {
 });
 
 it('fills in each placeholder, without a shell', async () => {
-  await expect(act(`${ECHO} {action} zk-{id} {host} {servers} $HOME`, 'zk1')).rejects.toThrow(
+  await expect(act(`${ECHO} {action} zk-{id} {host} {servers} '$HOME'`, 'zk1')).rejects.toThrow(
     'failed: ["restart","zk-1","zk1","","$HOME"]',
   );
 });
