@@ -27,13 +27,16 @@ export class LogCheck {
 
     if (last?.action !== 'restart' && last?.action !== 'start') return undefined;
     for (const [message, at] of await this.read(last.id)) {
-      // A fault that recurs on this server alone may be from an earlier rollout, and must not spread.
-      const mayBeSpreading = message.isOwnFault === true && next !== undefined;
-      const isOld = [...this.before].some(
-        ([id, errors]) =>
-          errors.has(message) && (id !== last.id || !mayBeSpreading || errors.get(message) === at),
-      );
-      if (isOld) continue;
+      if (this.wasLoggedElsewhere(message, last.id)) continue;
+
+      const earlier = this.before.get(last.id);
+      if (earlier?.has(message)) {
+        const hasRecurred = earlier.get(message) !== at;
+        // A fault that recurs on this server alone may be from an earlier rollout, and must not spread.
+        const mayBeSpreading = hasRecurred && message.isOwnFault === true && next !== undefined;
+        if (!mayBeSpreading) continue;
+      }
+
       return sentences(
         l10n.t(
           'Since its restart, server {0} has logged an error: {1}.',
@@ -45,6 +48,11 @@ export class LogCheck {
     }
 
     return undefined;
+  }
+
+  /** Whether another server had an error before its own restart, so that the rollout didn't cause it. */
+  private wasLoggedElsewhere(message: LogMessage, serverId: number): boolean {
+    return [...this.before].some(([id, errors]) => id !== serverId && errors.has(message));
   }
 
   /** Logs are optional, so an unreadable log counts as having no errors. */

@@ -56,9 +56,14 @@ export function splitDisk({ computed, input }: EvaluatedPlan): { data: number; l
 
   const unit = machine.disk.size >= 10 * GIB ? GIB : MIB;
   const total = Math.floor(machine.disk.size / unit);
-  const used = Math.min(total, disk.recommended / unit);
-  const least = Math.max(1, Math.min(MIN_SHARE * total, (total - disk.needed / unit) / 2));
-  const share = disk.logShare * used + (total - used) / 2;
-  const log = Math.round(Math.min(total - least, Math.max(least, share)));
+  const estimate = Math.min(total, disk.recommended / unit);
+  const fairLog = disk.logShare * estimate + (total - estimate) / 2;
+
+  // A tight disk can't guarantee the usual share, but no volume may be empty.
+  const spare = total - disk.needed / unit;
+  const guaranteed = Math.min(MIN_SHARE * total, spare / 2);
+  const smallest = Math.max(1, guaranteed);
+  const largest = total - smallest;
+  const log = Math.round(Math.min(largest, Math.max(smallest, fairLog)));
   return { data: (total - log) * unit, log: log * unit };
 }
