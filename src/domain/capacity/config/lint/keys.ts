@@ -1,3 +1,4 @@
+import leven from 'leven';
 import { words } from '../common/text';
 
 type Bounds = readonly [min: number, max: number];
@@ -160,19 +161,5 @@ const sortWords = (key: string): string =>
 const MAX_EDITS = 2;
 
 /** Whether the Levenshtein distance is at most `MAX_EDITS`. */
-function isNear(a: string, b: string): boolean {
-  if (Math.abs(a.length - b.length) > MAX_EDITS) return false;
-
-  let row = Array.from({ length: b.length + 1 }, (_, j) => j);
-  for (let i = 1; i <= a.length; i++) {
-    const next = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const changed = (row[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      next.push(Math.min(changed, (row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1));
-    }
-
-    row = next;
-  }
-
-  return (row[b.length] ?? Infinity) <= MAX_EDITS;
-}
+const isNear = (a: string, b: string): boolean =>
+  leven(a, b, { maxDistance: MAX_EDITS + 1 }) <= MAX_EDITS;
