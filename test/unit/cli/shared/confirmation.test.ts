@@ -66,6 +66,14 @@ it.each(['prod', 'local', '127.0.0.1:1'])(
   },
 );
 
+it('accepts the new name of a renamed production connection, but not another one’s', async () => {
+  saveConnections([{ ...PROD, name: 'Shop' }, LOCAL]);
+  await confirmChange({ ...(await resolveTarget('shop', MEMBER)), confirm: 'shop' });
+  await expect(
+    confirmChange({ ...(await resolveTarget('local', MEMBER)), confirm: 'local' }),
+  ).rejects.toThrow(/add --confirm prod$/);
+});
+
 it.each([MEMBER, 'server.1=203.0.113.1:2888:3888'])(
   'refuses a tunnel to a read-only connection that was never opened: %s',
   async (config) => {
