@@ -131,7 +131,7 @@ test('a save that re-creates a znode detects that another client re-created it a
 
   const next = await saveZnode(address, () => bytes('mine 2'), first.base, context);
   expect(next.kind).toBe('canceled');
-  expect(warnings.at(-1)).toMatch(/has been deleted and re-created since you opened it/);
+  expect(warnings.at(-1)).toMatch(/has been re-created since you opened it/);
 });
 
 test.each(['copy', 'move'] as const)(

@@ -164,7 +164,7 @@ export const environments = (prod: () => Scene) =>
 
     const expectSaveToAsk = async (answer: 'Overwrite' | 'Escape'): Promise<void> => {
       await workbench.page.keyboard.press('Control+S');
-      expect(await workbench.quickInput.question()).toContain('deleted and re-created');
+      expect(await workbench.quickInput.question()).toContain('or this is another server');
       if (answer === 'Escape') await workbench.quickInput.cancel();
       else await workbench.quickInput.pick(answer);
     };
