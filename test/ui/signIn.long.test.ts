@@ -5,6 +5,7 @@ import { type Kazoo, startKazoo } from '../tools/kazoo.mjs';
 import { onlyIf } from '../tools/onlyIf';
 import { canCheckPasswords, startSshServers } from '../tools/ssh.mjs';
 import { startWithSasl } from '../tools/zookeeper/saslServer';
+import { Dialog } from './support/dialog';
 import { cleanUpAfterFailures } from './support/failures';
 import { openWorkbench } from './support/openWorkbench';
 import { connect, local } from './support/scene';
@@ -83,7 +84,7 @@ describe('signing in', { tags: 'ssh' }, () => {
     await page.keyboard.press('Control+S');
     await page.getByRole('button', { name: 'Retry' }).click();
     await workbench.quickInput.pick('Save to Local');
-    await workbench.quickInput.confirm();
+    await (await Dialog.find(page)).press('Sign In…');
     await enter('Sign In to Local (signed in as sasl:kafka)', 'solr', 'solr-secret');
     await expect.poll(async () => String((await kazoo.get('/guarded')).data)).toBe('new');
     await page.locator('.tab.dirty').waitFor({ state: 'detached' });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { longIt } from '../../tools/longIt';
-import type { Scene } from '../support/scene';
+import { connect, type Scene } from '../support/scene';
 import { normalizeText } from '../support/text';
 import type { Workbench } from '../support/workbench';
 
@@ -30,6 +30,7 @@ export const restored = (scene: () => Scene) =>
 
       await copyFile(`test/sample/plans/${PLAN}`, join(workbench.workspace, PLAN));
       await workbench.openContainer();
+      await connect(workbench);
       // This row is added last, and moves the one below it away from under a click.
       await workbench.sideBar.expand('Local');
       await workbench.sideBar.rowByPath('Local', 'caches');
