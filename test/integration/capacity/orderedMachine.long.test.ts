@@ -21,7 +21,7 @@ it.for([
   },
   {
     machine: 'the bare minimum, with a full heap',
-    entered: planFor(0).computed.sizing.machine.memory.minimum,
+    entered: planFor(0).computed.resources.machine.memory.minimum,
     steps: ['start-full', ...SCRIPTS],
   },
 ])(
@@ -31,7 +31,7 @@ it.for([
     const evaluated = planFor(entered);
     const files = generateFiles(evaluated, { targets: new Set(['zoo', 'java']) });
     const machine = {
-      memoryMiB: evaluated.computed.sizing.machine.memory.size / MIB,
+      memoryMiB: evaluated.computed.resources.machine.memory.size / MIB,
       release: PINNED_RELEASE,
       files: new Map(files.map(({ path, text }) => [path, text])),
     };

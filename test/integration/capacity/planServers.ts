@@ -105,7 +105,7 @@ const WRITTEN = 10;
  * @returns how often a client lost its connection or session
  */
 export async function applyLoad(
-  { computed: { load, sizing } }: EvaluatedPlan,
+  { computed: { load, resources } }: EvaluatedPlan,
   { ensemble, connect }: PlanServers,
   atMeanSize?: () => Promise<void>,
 ): Promise<number> {
@@ -123,7 +123,7 @@ export async function applyLoad(
   const filled = client.lastZxid;
   const data = new Uint8Array(group.dataBytes);
   // Keeps a quarter of a second's writes in flight.
-  const writes = Math.max(2 * COMMIT_LOG_COUNT, sizing.snapCount + 10);
+  const writes = Math.max(2 * COMMIT_LOG_COUNT, resources.snapCount + 10);
   await repeat(writes, Math.ceil(load.writes / 4), (at) =>
     client.setData(pathOf(group, group.count - 1 - (at % WRITTEN)), data, -1),
   );

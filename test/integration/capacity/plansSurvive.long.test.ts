@@ -101,7 +101,7 @@ function evaluateDraft({ ownLoad, ensemble }: Draft, heapBytes?: number): Evalua
 }
 
 const neededHeap = (draft: Draft): number =>
-  evaluateDraft(draft).computed.sizing.machine.heap.needed;
+  evaluateDraft(draft).computed.resources.machine.heap.needed;
 const inMiB = (bytes: number): number => Math.round(bytes / MIB);
 
 const casesOf = (kinds: readonly Kind[], round: number) =>
@@ -120,9 +120,11 @@ test.for([0, 1].flatMap((round) => casesOf(Object.keys(KINDS) as Kind[], round))
     const draft = randomDraft(kind, seed);
     // On these small machines, only an entered heap may take the system's share.
     const fitting =
-      'memoryBytes' in draft.ensemble ? evaluateDraft(draft).computed.sizing.machine.heap.size : 0;
+      'memoryBytes' in draft.ensemble
+        ? evaluateDraft(draft).computed.resources.machine.heap.size
+        : 0;
     const evaluated = evaluateDraft(draft, Math.max(fitting, neededHeap(draft)));
-    const { load, sizing } = evaluated.computed;
+    const { load, resources } = evaluated.computed;
     expect(evaluated.plan.goals.filter(({ isMet }) => !isMet)).toEqual([]);
     const started = await startPlan(evaluated, version, 3);
     const { servers } = started.ensemble;
@@ -135,17 +137,17 @@ test.for([0, 1].flatMap((round) => casesOf(Object.keys(KINDS) as Kind[], round))
     expect(servers.map(({ isRunning }) => isRunning)).toEqual([true, true, true]);
     expect(losses).toBe(0);
     const resident = Math.max(...(await Promise.all(servers.map(peakMemory))));
-    const { heap, memory } = sizing.machine;
+    const { heap, memory } = resources.machine;
     const allowed = memory.isStated
       ? memory.size
       : memoryFor(heap.size, { ...load, tls: evaluated.input.ensemble.tls });
     console.log(
-      `${kind} on ${version}: live ${inMiB(live)}, model ${inMiB(sizing.heap.live.total)}, ` +
+      `${kind} on ${version}: live ${inMiB(live)}, model ${inMiB(resources.heap.live.total)}, ` +
         `-Xmx ${inMiB(heap.size)}, resident ${inMiB(resident)} of ${inMiB(allowed)} MiB`,
     );
     expect(resident).toBeLessThanOrEqual(allowed);
-    expect(live).toBeLessThanOrEqual(1.1 * sizing.heap.live.total + MIB);
-    expect(sizing.heap.live.total / live).toBeLessThanOrEqual(1.5);
+    expect(live).toBeLessThanOrEqual(1.1 * resources.heap.live.total + MIB);
+    expect(resources.heap.live.total / live).toBeLessThanOrEqual(1.5);
   },
 );
 
@@ -154,7 +156,7 @@ test.for(casesOf(['write-heavy', 'large-tree', 'large-transaction', 'TLS'], 3))(
   LONG,
   async ({ kind, seed, version }) => {
     const draft = randomDraft(kind, seed);
-    const memoryBytes = evaluateDraft(draft).computed.sizing.machine.memory.minimum;
+    const memoryBytes = evaluateDraft(draft).computed.resources.machine.memory.minimum;
     const evaluated = evaluateDraft({ ...draft, ensemble: { ...draft.ensemble, memoryBytes } });
     const started = await startPlan(evaluated, version, 1);
 
@@ -177,7 +179,7 @@ test.for([
   LONG,
   async ({ version, dataBytes }) => {
     const evaluated = evaluateDraft({ ownLoad: { znodes: 1000, sessions: 10 }, ensemble: {} });
-    expect(evaluated.computed.sizing.machine.heap.size).toBe(2048 * MIB);
+    expect(evaluated.computed.resources.machine.heap.size).toBe(2048 * MIB);
     const { ensemble, connect } = await startPlan(evaluated, version, 1);
     const [client] = await connect(1);
     if (!client) throw new Error('no session');
@@ -187,7 +189,7 @@ test.for([
 
     await rewrite(client, group, DEFAULT_MAX_BUFFER - 100, 1000);
 
-    const { heap, memory } = evaluated.computed.sizing.machine;
+    const { heap, memory } = evaluated.computed.resources.machine;
     const resident = await peakMemory(await ensemble.leader());
     console.log(`-Xmx ${inMiB(heap.size)}, resident ${inMiB(resident)} MiB`);
     expect(resident).toBeLessThanOrEqual(memory.size);
@@ -224,7 +226,7 @@ test.for([
   LONG,
   async ({ name, inputs, sizeOf }) => {
     const uses = { [name]: inputs };
-    const heapBytes = evaluateOrThrow(inputOf({ uses })).computed.sizing.machine.heap.needed;
+    const heapBytes = evaluateOrThrow(inputOf({ uses })).computed.resources.machine.heap.needed;
     const evaluated = evaluateOrThrow(inputOf({ uses, ensemble: { heapBytes } }));
     const { ensemble, connect } = await startPlan(evaluated, '3.8.6', 3);
     const [client] = await connect(1);
@@ -261,7 +263,7 @@ test('a load that needs more than 2 GiB survives on its recommended heap', LONG,
   const sizes = { pathBytes: 60, dataBytes: 200, largestTransactionBytes: 1_040_000 };
   const ownLoad = { znodes: 10_000, sessions: 10, writesPerSecond: 100, ...sizes };
   const evaluated = evaluateDraft({ ownLoad, ensemble: { snapCount: 3000 } });
-  expect(evaluated.computed.sizing.machine.heap.needed).toBeGreaterThan(2048 * MIB);
+  expect(evaluated.computed.resources.machine.heap.needed).toBeGreaterThan(2048 * MIB);
   expect(await survives(evaluated, NEWEST_RELEASE)).toBe(true);
 });
 
@@ -283,9 +285,9 @@ test.for(casesOf(['large-tree', 'watch-heavy', 'write-heavy', 'TLS'], 4))(
     const later = randomDraft(kind, seed);
     const today = threeYearsBefore(later);
     // The recommended machine would hold these loads even if growth were ignored.
-    const memoryBytes = evaluateDraft(today).computed.sizing.machine.memory.minimum;
+    const memoryBytes = evaluateDraft(today).computed.resources.machine.memory.minimum;
     const evaluated = evaluateDraft({ ...today, ensemble: { ...today.ensemble, memoryBytes } });
-    const { heap } = evaluated.computed.sizing.machine;
+    const { heap } = evaluated.computed.resources.machine;
     expect(describeAnswer(evaluated).tone).toBe('healthy');
     expect(heap.size).toBeGreaterThanOrEqual(neededHeap(later));
     const started = await startPlan(evaluated, version, 3);
@@ -321,7 +323,7 @@ test.for([
     const today = evaluateDraft({ ownLoad, ensemble });
     const { detail } = describeAnswer(today);
     expect(today.plan.headroom?.limits[0]?.name).toBe('ensemble.memory');
-    const memoryBytes = today.computed.sizing.machine.memory.size;
+    const memoryBytes = today.computed.resources.machine.memory.size;
     const [, thousands = NaN, factor = NaN] =
       /Enough for about (\d+)k znodes \(([\d.]+)× today\)/.exec(detail)?.map(Number) ?? [];
     const promised = {

@@ -41,7 +41,7 @@ const readState = (server: ZkServer) =>
 
 it('a follower that missed more than a heap of writes stops no other server', LONG, async () => {
   const uses = { hadoop: { nameservices: 1, applicationsPerHour: 200 } };
-  const heapBytes = evaluateOrThrow(inputOf({ uses })).computed.sizing.machine.heap.needed;
+  const heapBytes = evaluateOrThrow(inputOf({ uses })).computed.resources.machine.heap.needed;
   const evaluated = evaluateOrThrow(inputOf({ uses, ensemble: { heapBytes } }));
   const { ensemble } = await startPlan(evaluated, PINNED_RELEASE, 3);
   const leader = await ensemble.leader();

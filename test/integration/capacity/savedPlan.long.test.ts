@@ -165,7 +165,7 @@ describe('a saved plan is within a factor of two of its servers', () => {
         expect.soft(Math.max(estimate / measured, measured / estimate), what).toBeLessThan(factor);
       };
 
-      const { heap, disk } = evaluateOrThrow(input).computed.sizing;
+      const { heap, disk } = evaluateOrThrow(input).computed.resources;
       const health = assessLimits({ observations }, to).find((limit) => limit.name === 'heap');
       // A plan is for the fullest server. Followers keep fewer copies of a write than the leader.
       const live = Math.max(...(await Promise.all(servers.map(measureLiveHeap)))) / MIB;

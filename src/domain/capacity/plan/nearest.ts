@@ -45,7 +45,7 @@ type Steps = Readonly<Partial<Record<Adjustable, number>>>;
  */
 export function findNearestPlan(input: PlanInput): NearestPlan {
   const unchanged = evaluate(input);
-  const machine = isProblems(unchanged) ? undefined : unchanged.sizing.machine;
+  const machine = isProblems(unchanged) ? undefined : unchanged.resources.machine;
   const candidates: Record<Adjustable, readonly InputValue[]> = listCandidates(input, machine);
   const valueOf = (name: Adjustable, step = 0): InputValue =>
     candidates[name][step - 1] ?? (valueAt(input, parseFieldPath(name)) as InputValue);

@@ -22,7 +22,7 @@ const MODEL_ERROR = 0.3;
  * rest.
  */
 export function computeBands({ ensemble }: PlanInput, planned: Evaluation): Band[] {
-  const { design, sizing } = planned;
+  const { design, resources } = planned;
   const limits = definePlanLimits(ensemble, planned);
   // The factor by which the planned mix of requests can grow before it reaches the utilization goal.
   const room = targetUtilization(ensemble) / design.utilization;
@@ -33,7 +33,7 @@ export function computeBands({ ensemble }: PlanInput, planned: Evaluation): Band
 
   // Servers measure from request arrival, so subtract the client round trip.
   const write = Math.max(0, design.write.total - ensemble.clientRoundTripMs / 1000);
-  const outstanding = sizing.limits.find(({ name }) => name === 'limit.outstanding');
+  const outstanding = resources.limits.find(({ name }) => name === 'limit.outstanding');
   const bands: Band[] = [
     upTo('writes', 'writes', room),
     upTo('reads', 'reads', room),

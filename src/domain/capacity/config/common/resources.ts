@@ -16,11 +16,11 @@ const POD_MARGIN_MIB = 120;
 
 /** Sizes a container's memory and cores, and gives the reasons. */
 export function containerResources(evaluated: EvaluatedPlan, runsOn: 'compose' | 'kubernetes') {
-  const { sizing, sizedFor } = evaluated.computed;
-  const { memory, cores } = sizing.machine;
+  const { resources, atHardwareLoad } = evaluated.computed;
+  const { memory, cores } = resources.machine;
   const isPod = runsOn === 'kubernetes';
   const needed = neededMiB(evaluated);
-  const { room, mebibytes } = containerMemory(runsOn, needed, sizedFor.sizing);
+  const { room, mebibytes } = containerMemory(runsOn, needed, atHardwareLoad.resources);
   const tenths = Math.min(
     Math.ceil(10 * (cores.busy + JVM_CORES)),
     Math.floor(10 * (isPod ? allocatableCores(cores.size) : cores.size)),
@@ -47,8 +47,8 @@ const MIN_SHARE = 0.1;
  * device, each gets its estimate, and half of what is left.
  */
 export function splitDisk({ computed, input }: EvaluatedPlan): { data: number; log: number } {
-  const { machine } = computed.sizing;
-  const { disk } = computed.sizedFor.sizing;
+  const { machine } = computed.resources;
+  const { disk } = computed.atHardwareLoad.resources;
   if (hasLogDisk(input.ensemble)) {
     const half = MIB * Math.max(1, Math.floor(machine.disk.size / 2 / MIB));
     return { data: half, log: half };

@@ -32,7 +32,7 @@ export function volumeClaims(evaluated: EvaluatedPlan, statefulSet = ''): Volume
       }),
   );
 
-  const { used, usedByLogs } = evaluated.computed.sizing.disk;
+  const { used, usedByLogs } = evaluated.computed.resources.disk;
   const planned = [
     { name: 'data', size: data, needed: used - usedByLogs },
     { name: 'datalog', size: log, needed: usedByLogs },

@@ -22,7 +22,7 @@ const MACHINES = [
 describe.each(SAMPLES)('the files of the %s plan', (name) => {
   it.each(MACHINES)('divide its machine with %j', (stated) => {
     const evaluated = evaluateSample(name, stated);
-    const { memory, heap, disk } = evaluated.computed.sizing.machine;
+    const { memory, heap, disk } = evaluated.computed.resources.machine;
     const files = generateFiles(evaluated);
     const textOf = (path: string) => findFile(files, path).text;
     const { spec } =

@@ -151,7 +151,7 @@ describe('kubernetes.yml', () => {
   it('doesn’t kill a server that takes ten times initLimit to start', () => {
     const slow = evaluateSample('queue', { sessionTimeoutMs: 40_000, snapCount: 1_000_000 });
     for (const evaluated of [evaluateSample('queue'), slow]) {
-      const { initLimit, tickTime } = evaluated.computed.sizing.timeouts;
+      const { initLimit, tickTime } = evaluated.computed.resources.timeouts;
       const [container] =
         setsOf(yamlOf('kubernetes.yml', evaluated))[0]?.spec.template.spec.containers ?? [];
       const { periodSeconds = 0, failureThreshold = 0 } = container?.startupProbe ?? {};

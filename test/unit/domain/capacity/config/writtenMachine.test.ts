@@ -60,7 +60,7 @@ describe('the files of any plan', { timeout: 600_000 }, () => {
         const asWritten = {
           ...sizesOf(first.computed),
           growthPerYear: 0,
-          networkBytesPerSecond: first.computed.sizing.machine.network.size,
+          networkBytesPerSecond: first.computed.resources.machine.network.size,
           heapBytes: settings?.heap?.value ?? NaN,
           snapCount: setting('snapCount'),
           globalOutstandingLimit: setting('globalOutstandingLimit'),
@@ -73,10 +73,10 @@ describe('the files of any plan', { timeout: 600_000 }, () => {
             asWritten,
           ),
         );
-        const { goals, sizing } = evaluateOrThrow(later).computed;
+        const { goals, resources } = evaluateOrThrow(later).computed;
 
         expect(goals.filter(({ isMet }) => !isMet)).toEqual([]);
-        expect(sizing.timeouts.followerStartMs).toBeLessThanOrEqual(
+        expect(resources.timeouts.followerStartMs).toBeLessThanOrEqual(
           setting('initLimit') * setting('tickTime'),
         );
       }),
@@ -111,7 +111,7 @@ describe('the files of any plan', { timeout: 600_000 }, () => {
         expect(await askAbout(kept)).toBeUndefined();
         const heap = (await write(kept).readSettings())?.heap?.value ?? 0;
         const { tls, runsOn } = kept.input.ensemble;
-        const { load, sizing } = kept.computed;
+        const { load, resources } = kept.computed;
         expect(heap).toBeLessThanOrEqual(0.75 * owned.memoryBytes);
         // If the connections alone fill the machine, no heap fits.
         if (heap === 0) {
@@ -119,7 +119,7 @@ describe('the files of any plan', { timeout: 600_000 }, () => {
           return;
         }
 
-        expect(memoryFor(heap, { ...load, ...sizing.heap, tls })).toBeLessThanOrEqual(
+        expect(memoryFor(heap, { ...load, ...resources.heap, tls })).toBeLessThanOrEqual(
           runsOn === 'kubernetes' ? allocatableMemory(owned.memoryBytes) : owned.memoryBytes,
         );
       }),

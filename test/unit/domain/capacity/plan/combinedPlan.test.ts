@@ -72,7 +72,7 @@ it('a combined plan satisfies the plan of each of its applications', () => {
     fc.pre(listMisses(input).length === 0);
     const combined = evaluateOrThrow(input);
     const granted = readSettings(combined);
-    const { machine } = combined.computed.sizing;
+    const { machine } = combined.computed.resources;
     const { voters, observers } = combined.computed.design.topology;
     const servers = {
       voters,
@@ -94,10 +94,10 @@ it('a combined plan satisfies the plan of each of its applications', () => {
 
       // A follower replays as many transactions as the shared `snapCount` allows.
       const { snapCount } = granted;
-      const { sizing } = evaluateOrThrow(
+      const { resources } = evaluateOrThrow(
         inputOf({ uses, ensemble: { ...ensemble, snapCount } }),
       ).computed;
-      expect(granted.initMs, name).toBeGreaterThan(sizing.timeouts.followerStartMs);
+      expect(granted.initMs, name).toBeGreaterThan(resources.timeouts.followerStartMs);
 
       const missed = listMisses(inputOf({ uses, ensemble: { ...ensemble, ...servers } }));
       expect(missed, `${name} on the shared servers`).toEqual([]);
@@ -110,10 +110,10 @@ it.each([20, 600])(
   'many small writes don’t shrink the disk for a restart of %i large Solr collections',
   (collections) => {
     const uses = { solr: { nodes: 6, collections, shards: 6, replicas: 60 } };
-    const { load, sizing } = evaluateOrThrow(inputOf({ uses })).computed;
+    const { load, resources } = evaluateOrThrow(inputOf({ uses })).computed;
     const ownLoad = { sessions: 10, writesPerSecond: 100 };
-    const { disk } = evaluateOrThrow(inputOf({ uses, ownLoad })).computed.sizing;
+    const { disk } = evaluateOrThrow(inputOf({ uses, ownLoad })).computed.resources;
     expect(disk.used).toBeGreaterThan(load.burstWrites * load.dataBytes);
-    expect(disk.recommended).toBeGreaterThanOrEqual(sizing.disk.needed);
+    expect(disk.recommended).toBeGreaterThanOrEqual(resources.disk.needed);
   },
 );

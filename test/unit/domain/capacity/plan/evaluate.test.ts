@@ -39,10 +39,13 @@ describe('evaluating a plan', () => {
   });
 
   test('averages the response time over reads and writes', () => {
-    const { design, sizing } = evaluated({
+    const { design, resources } = evaluated({
       ownLoad: { readsPerSecond: 3000, writesPerSecond: 1000 },
     });
-    expect(sizing.response).toBeCloseTo(0.75 * design.write.commit + 0.25 * design.write.total, 9);
+    expect(resources.response).toBeCloseTo(
+      0.75 * design.write.commit + 0.25 * design.write.total,
+      9,
+    );
   });
 
   test('takes the fastest network if none is fast enough', () => {

@@ -86,7 +86,7 @@ function order({ ownLoad = {}, ...uses }: Loads, ensemble: object) {
   const result = evaluate(inputOf({ uses, ownLoad, ensemble }));
   if (isProblems(result)) return undefined;
   if (result.design.needed.network > result.design.available.network) return undefined;
-  return { ...result.sizing.machine, poolServers: result.pool?.size.servers ?? 0 };
+  return { ...result.resources.machine, poolServers: result.pool?.size.servers ?? 0 };
 }
 
 type Order = ReturnType<typeof order>;

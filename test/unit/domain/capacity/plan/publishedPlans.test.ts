@@ -6,12 +6,12 @@ import { GIB, MIB } from '../../../../../src/domain/common/numbers';
 import { evaluateOrThrow, inputOf } from './planSupport';
 
 function answer(document: object) {
-  const { goals, design, sizing } = evaluateOrThrow(inputOf(document)).computed;
+  const { goals, design, resources } = evaluateOrThrow(inputOf(document)).computed;
   const missed = goals.filter(({ isMet }) => !isMet);
   return {
-    ...sizing.machine,
+    ...resources.machine,
     ...design.topology,
-    sizing,
+    resources,
     restartSeconds: design.burstSeconds,
     missed,
   };

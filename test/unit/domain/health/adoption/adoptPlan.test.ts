@@ -295,7 +295,7 @@ describe('a plan saved from a running ensemble', () => {
         kafka: { brokers: 4, partitions: 32, largestTopic: 2, replicas: 4 },
       },
     });
-    expect(evaluateOrThrow(input).computed.sizing.znodes).toBeCloseTo(50_000, -1);
+    expect(evaluateOrThrow(input).computed.resources.znodes).toBeCloseTo(50_000, -1);
     expect(applications[0]?.isPartial).toBe(false);
     tree.denied.add('/solr/collections/c40/state.json');
     expect((await detectApplications(source, { maxZnodes: 100 })).at(-1)?.isPartial).toBe(true);

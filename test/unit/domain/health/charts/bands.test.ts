@@ -37,7 +37,7 @@ test('the latency band excludes the client round trip', () => {
 });
 
 test('count and size bands are per server', () => {
-  expect(band('connections')?.high).toBe(planned.sizing.connections);
+  expect(band('connections')?.high).toBe(planned.resources.connections);
   expect(band('znodes')).toMatchObject({ high: 50_000, limit: 60_000 });
   expect(band('dataBytes')?.high).toBe(50_000 * 140);
   expect(band('outstanding')?.limit).toBe(500);
