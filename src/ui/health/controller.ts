@@ -21,6 +21,7 @@ import {
   isPartialView,
   remarkOnUnchecked,
 } from '../../domain/health/monitoring/coverage';
+import { modelEnsemble } from '../../domain/health/monitoring/ensembleModel';
 import {
   hasContact,
   hasTurnedShared,
@@ -28,6 +29,7 @@ import {
 } from '../../domain/health/monitoring/ensembleSample';
 import type { Reading } from '../../domain/health/monitoring/ensembleWindow';
 import type { ServerObservations } from '../../domain/health/monitoring/observations';
+import { missingVoters } from '../../domain/health/rules/claims/allPresent';
 import { displayName } from '../../domain/znodes/displayName';
 import type { Chart } from '../../protocol/charts';
 import type { HealthState, HealthStatus, ToHealthPage } from '../../protocol/health';
@@ -280,7 +282,7 @@ export class HealthController implements Disposable {
       connection,
       hasServers,
       scan: scan.state,
-      rollout,
+      rollout: rollout?.ending === 'done' && isVoterOut(current) ? undefined : rollout,
       tiles: buildTiles(source?.sampler.readings ?? [], findings),
       claims: report.claims ?? [],
       findings,
@@ -396,6 +398,12 @@ function isOpen(connection: HealthStatus['connection']): boolean {
 
 function isRolling(rollout: HealthStatus['rollout']): boolean {
   return rollout !== undefined && rollout.ending === undefined;
+}
+
+/** A complete rollout's green result fills the page, so it must give way to a later outage. */
+function isVoterOut(current: Reading | undefined): boolean {
+  const model = current && modelEnsemble(current.sample);
+  return model !== undefined && (!model.hasQuorum || missingVoters(model).length > 0);
 }
 
 /** Drops the findings that a rollout is expected to cause, except for errors. */

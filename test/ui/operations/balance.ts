@@ -189,6 +189,10 @@ export const balance = (scene: () => Scene) =>
         expect(drawn[leader.id - 1]).toMatch(/ follower [01] client/);
         expect(await locateServers(workbench)).toEqual(places);
         await workbench.screenshot('picture-restarted');
+
+        // The green result must not hide a later outage.
+        await Promise.all(followers.map((server) => server.kill()));
+        await heading('No quorum');
       },
       300_000,
     );
