@@ -15,6 +15,7 @@ import { listSteps } from '../../rollout/steps';
 import { isReady, isRecovery, type RolloutDecision } from './decide';
 import { findDisturbance, findStray, type RolloutBaseline } from './disturbance';
 import { isServing } from './liveState';
+import type { SlowStep } from './progress';
 import { beginAction, type Tracking } from './tracking';
 
 /** One bad sample may be a blip, so we wait this long before refusing to start, or recovering a quorum. */
@@ -313,6 +314,18 @@ const waitForPerson: Handler<'acting'> = (phase, activity, sample, now) => {
 /** A command is left to finish, because a restart that is cut short leaves the server down. */
 const findTroubleAfterCommand = (phase: RolloutPhase, sample: RolloutSample): string | undefined =>
   phase.isCommandRunning ? undefined : findTrouble(phase, sample);
+
+/** Most servers are back by then. One with a large snapshot may take longer. */
+const SLOW_STEP_MS = 30_000;
+
+/** Returns the current step if it is slow. A manual one counts from when the user began it. */
+export function findSlowStep({ activity, rules }: RolloutPhase, now: number): SlowStep | undefined {
+  if (activity.kind !== 'acting') return undefined;
+
+  const leftMs = activity.deadline - now;
+  if (rules.stepTimeoutMs - leftMs < SLOW_STEP_MS) return undefined;
+  return { label: activity.step.label, minutesLeft: Math.max(1, Math.ceil(leftMs / 60_000)) };
+}
 
 function describeTimeout({ pendingAction, rules }: RolloutPhase, step: RolloutStep): string {
   const seconds = Math.round(rules.stepTimeoutMs / 1000);

@@ -21,6 +21,13 @@ export interface StabilityWatch {
   readonly skip: () => void;
 }
 
+/** A step that takes longer than a healthy server needs. */
+export interface SlowStep {
+  readonly label: string;
+  /** The time until the rollout gives up, rounded up. */
+  readonly minutesLeft: number;
+}
+
 /** A rollout's measurements, from samples that are a few tenths of a second apart. */
 export interface RolloutEvidence {
   readonly durationMs: number;
@@ -33,6 +40,7 @@ export interface RolloutEvidence {
 export interface RolloutProgress {
   readonly rows: readonly RolloutRow[];
   readonly watch?: StabilityWatch | undefined;
+  readonly slowStep?: SlowStep;
   /** The number of finished steps. */
   readonly finished: number;
   /** The steps that remain if nothing else changes, starting with the current one. */

@@ -9,6 +9,8 @@ import type { RolloutDriver } from './driver';
 
 const TIMEOUT_MS = 15_000;
 const QUOTED_LINES = 5;
+/** A server logs each four-letter word, and a rollout sends several a second. */
+const PROBE = /Processing \w{4} command from /;
 
 /** Reads the end of a server's log, if the driver has a way to. Rejects if that fails or is slow. */
 export async function readServerLog(driver: RolloutDriver, id: number) {
@@ -48,7 +50,7 @@ export async function explainLog(
       return [l10n.t('Log of server {0}: {1}. {2}', label, title, cause).trim()];
     }
 
-    const lines = log.text.split('\n').filter((line) => line.trim() !== '');
+    const lines = log.text.split('\n').filter((line) => line.trim() !== '' && !PROBE.test(line));
     if (lines.length === 0) return [l10n.t('The log of server {0} is empty.', label)];
     return [
       l10n.t('The log of server {0} ends with:', label),

@@ -2,6 +2,7 @@ import { messageOf } from '../../../base/assert';
 import { UserError } from '../../../base/userError';
 import {
   advance,
+  findSlowStep,
   firstPhase,
   type RolloutEffect,
   type RolloutPhase,
@@ -190,6 +191,11 @@ class Rollout {
       secondsLeft: Math.max(0, Math.ceil((activity.until - Date.now()) / 1000)),
       skip: () => this.queueEvents({ request: 'skipWatch' }),
     };
-    return { ...this.reader.toProgress(this.phase), ...(watch && { watch }) };
+    const slowStep = findSlowStep(this.phase, Date.now());
+    return {
+      ...this.reader.toProgress(this.phase),
+      ...(watch && { watch }),
+      ...(slowStep && { slowStep }),
+    };
   }
 }

@@ -6,6 +6,7 @@ import type {
   RolloutOutcome,
   RolloutPreview,
   RolloutProgress,
+  SlowStep,
   StabilityWatch,
 } from '../../../domain/operations/rollout/progress';
 import type { RolloutStep } from '../../../domain/rollout/state';
@@ -154,11 +155,13 @@ export class RolloutRun implements ShownRollout {
     const steps = remaining.map((step) => this.describe(step));
     const total = finished + steps.length;
     const count = l10n.t('Step {0} of {1}', Math.min(finished + 1, total), total);
+    const { slowStep } = this.progress;
+    const wait = watch ? describeWatch(watch) : slowStep && describeSlowStep(slowStep);
     return {
       ending,
       tone: this.tone,
       title: l10n.t('{0}: {1}', this.job.name, this.describeState()),
-      explanation: explanation ?? [watch ? describeWatch(watch) : count],
+      explanation: explanation ?? [wait ?? count],
       isWatching: !ending && watch !== undefined,
       isStopping: this.stop.signal.aborted,
       resumeLabel: this.describeResume(),
@@ -286,6 +289,9 @@ const describeWatch = ({ label, secondsLeft }: StabilityWatch): string =>
   label === undefined
     ? l10n.t('Checking that all servers stay up: {0} s left', secondsLeft)
     : l10n.t('Checking that server {0} stays up: {1} s left', label, secondsLeft);
+
+const describeSlowStep = ({ label, minutesLeft }: SlowStep): string =>
+  l10n.t('Waiting up to {1} min more for server {0}. Its log may say why.', label, minutesLeft);
 
 /** Returns a typical command for a step. Names that a shell could misread are left out. */
 function suggestCommand(

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import {
   advance,
+  findSlowStep,
   firstPhase,
   type RolloutRules,
   type RolloutSample,
@@ -64,7 +65,7 @@ function start(rules: Partial<RolloutRules> = {}) {
     return [Infinity, ''];
   };
 
-  return { feed, hold };
+  return { feed, hold, findSlow: () => findSlowStep(phase, now) };
 }
 
 /** Starts a machine that has just begun a step, by default the restart of server 1. */
@@ -77,6 +78,19 @@ function acting(rules?: Partial<RolloutRules>, step = restart(1)) {
   ]);
   return machine;
 }
+
+it.each([
+  ['a command', false, { label: '1', minutesLeft: 4 }],
+  ['a person who has not begun', true, undefined],
+])('says how much longer it waits for %s', (_, isManual, slowStep) => {
+  const { feed, findSlow } = acting({ isManual });
+  const wait = (seconds: number) => {
+    for (let i = 0; i < seconds; i++) feed(RUNNING, { isCommandRunning: !isManual });
+    return findSlow();
+  };
+
+  expect([wait(20), wait(50)]).toEqual([undefined, slowStep]);
+});
 
 describe('before a step, a rollout', () => {
   it('needs a fresh sample', () => {

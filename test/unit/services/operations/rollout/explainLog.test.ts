@@ -12,6 +12,11 @@ describe('the log of a server that failed', () => {
     ]);
   });
 
+  it('leaves out the lines about our own queries', async () => {
+    const query = 'Processing mntr command from /127.0.0.1:44322\n';
+    expect((await explain(`Looking\n${query.repeat(5)}`)).slice(1)).toEqual(['> Looking']);
+  });
+
   it('is cut at a secret', async () => {
     expect((await explain('+ start --password hunter2\n')).at(-1)).toBe('> + start •••');
   });
