@@ -4,7 +4,7 @@ import { assumePreset } from '../../domain/rings/discovery/decideRing';
 import { EMPTY_WHAT_IF } from '../../domain/rings/placement/whatIf';
 import { type ParsedRingFile, readRingFile, writeRingFile } from '../../domain/rings/ringFile';
 import type { RingSettings } from '../../domain/rings/settings';
-import { createTextEdit } from '../shared/host/planEdit';
+import { createTextEdit } from '../shared/host/editors';
 import { attachRing, type RingHostServices } from './attach';
 import type { RingController } from './controller';
 import { readCommittedText, RingFolder } from './folder';

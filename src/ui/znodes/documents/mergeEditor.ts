@@ -4,6 +4,7 @@ import { shortName } from '../../../domain/znodes/displayName';
 import { baseName } from '../../../domain/znodes/path';
 import { parseVersionKey, versionKey, type ValueVersion } from '../../../domain/znodes/stat';
 import { mayTakeFocus } from '../../shared/host/commandContext';
+import { createTextEdit, findDocument } from '../../shared/host/editors';
 import { showDiffEditor } from '../../shared/host/focus';
 import { parseSnapshotUri, snapshotUri, znodeUri } from '../../shared/znodes/uri';
 import type { ZnodeLocation } from '../../shared/znodes/znodeLocation';
@@ -12,7 +13,19 @@ import type { ZnodeLocation } from '../../shared/znodes/znodeLocation';
 const MERGE_PREFIX = 'merge-';
 
 /**
- * Opens the server's value next to the unsaved text, for merging by hand. The left side's URI
+ * Adds the server's changes to the unsaved text, except those that conflict with it. It is one edit,
+ * which Undo takes back.
+ * @param base the text that the user started from
+ */
+export async function mergeIntoDraft(uri: vscode.Uri, base: string, theirs: string): Promise<void> {
+  const { mergeLines } = await import('./mergeLines');
+  const document = findDocument(uri);
+  const edit = document && createTextEdit(document, mergeLines(base, document.getText(), theirs));
+  if (edit) await vscode.workspace.applyEdit(edit);
+}
+
+/**
+ * Opens the server's value next to the unsaved text, to resolve conflicts. The left side's URI
  * carries the conflicting version, which also forces VS Code to read the value again.
  * @param isFormatted whether to pretty-print the server's value, to match the document
  */
