@@ -178,7 +178,7 @@ describe('the static sample', () => {
     await workbench.webview().getByRole('button', { name: 'Remove 10.0.0.39' }).click();
     await workbench.webview().getByText(`keys would move, and ${KEY} goes to`).first().waitFor();
     await workbench.webview().locator('h1').click();
-    await capture(workbench, 'ring', { from: 'page' });
+    await capture(workbench, 'ring', { from: 'page', height: 625 });
     await workbench.closeEditors();
     await workbench.openContainer();
     await workbench.sideBar.collapse('Sample', 'dubbo');
@@ -191,7 +191,7 @@ describe('the static sample', () => {
     await workbench.openFile('orders.zkring.json');
     await page.locator('#preview-more').waitFor();
     await page.locator('h1').click();
-    await capture(workbench, 'enough', { from: 'page', height: 625 });
+    await capture(workbench, 'enough', { from: 'page', height: 650 });
     await workbench.closeEditors();
     await workbench.openContainer();
   });
