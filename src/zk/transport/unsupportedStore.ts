@@ -3,7 +3,7 @@ import { shellQuote } from '../../domain/common/shellQuote';
 import { SetupError } from '../api/setupError';
 import { isPkcs12 } from './keyFormats';
 
-/** What a file is for: the authorities to trust, or the client's certificate and key. */
+/** A trust store holds the trusted CAs, and a key store the client's certificate and key. */
 export type StoreRole = 'trustStore' | 'keyStore';
 
 /** A key store has something that our libraries can't read, although the tool that wrote it can. */

@@ -18,7 +18,7 @@ const INCLUDES = new Set(['.', 'source', 'eval']);
 /** These commands set no variable, and don't end the script. Neither does a program with a path. */
 const HARMLESS = /^(?:\[\[?|:|test|true|false|echo|set|ulimit|umask|mkdir|java|[^<>]*\/[\w.-]+)$/;
 
-/** What a script has done by its end. */
+/** A shell script's variables after its last command, and whether we could follow it. */
 export interface ShellResult {
   /** Returns a variable's value. It is undefined if the script doesn't set it. */
   readonly valueOf: ShellVariables;
