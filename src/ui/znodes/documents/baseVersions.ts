@@ -39,15 +39,15 @@ interface TextChange {
  * from another extension or *Compare with Saved*, or arrive after the user started typing. It only
  * counts once a clean document shows its text.
  *
- * The editor's Undo also reverts reloads. The text then lacks what the reload brought, so it gets its
- * old base back, or none if it was another rendering. Either way, its save asks.
+ * The editor's Undo also reverts reloads and merges. The text then lacks what they brought, so it gets
+ * its old base back, or none if it was another rendering. Either way, its save asks.
  */
 export class BaseVersions {
   private readonly current = new Map<string, CurrentBase>();
   private readonly lastRead = new Map<string, ReadVersion>();
   private readonly lastChange = new Map<string, TextChange>();
   /**
-   * The base before each reload, by the `hashChange` of that reload. Like VS Code's undo stack, it
+   * The base before each reload or merge, by the `hashChange` of that edit. Like VS Code's undo stack, it
    * outlives the document.
    */
   private readonly reloads = new Map<string, Map<string, ValueVersion | undefined>>();
@@ -118,6 +118,13 @@ export class BaseVersions {
     if (this.unsaved.has(uri)) this.keep(uri, base);
   }
 
+  /** Records that an edit has merged the value `read` into a draft. */
+  onMerged(uri: string, read: ReadVersion, edit: { before: string; after: string }): void {
+    this.rememberBase(uri, edit.before, edit.after, this.get(uri));
+    this.current.set(uri, read);
+    this.keep(uri, read.base);
+  }
+
   /**
    * Call when unsaved text follows a moved znode to another document. The base becomes unknown
    * unless the new document shows the value that the text was based on.
@@ -145,9 +152,13 @@ export class BaseVersions {
     const isSameVersion = old !== undefined && sameVersion(old.base, read.base);
     if (isSameVersion && (old.rendering ?? read.rendering) === read.rendering) return;
 
+    this.rememberBase(uri, before, read.text, isSameVersion ? undefined : old?.base);
+  }
+
+  /** Stores the base that the document gets back if this edit is undone. */
+  private rememberBase(uri: string, before: string, after: string, base?: ValueVersion): void {
     const earlier = [...(this.reloads.get(uri) ?? [])].slice(1 - MAX_RELOADS);
-    const base = isSameVersion ? undefined : old?.base;
-    this.reloads.set(uri, new Map(earlier).set(hashChange(before, read.text), base));
+    this.reloads.set(uri, new Map(earlier).set(hashChange(before, after), base));
   }
 
   private keep(uri: string, base: ValueVersion | undefined): void {

@@ -12,6 +12,7 @@ import { createEditAction } from '../../shared/host/fixableError';
 import type { Services } from '../../shared/services';
 import { plainText } from '../../shared/text/plainText';
 import { getTextOpenArgs, parseZnodeUri, znodeUri } from '../../shared/znodes/uri';
+import { findConflicts } from './conflictMarkers';
 import type { EditorContent } from './content';
 import {
   buildStatLine,
@@ -46,12 +47,13 @@ export class ValueLenses extends DisposableOwner {
     const session = this.sessions.get(document.uri.authority);
     const isWritable = session !== undefined && session.writer.refusal === undefined;
     const top = new vscode.Range(0, 0, 0, 0);
-    return [
+    const atTop = [
       ...statLine,
       ...this.connectLenses(document),
       ...(shown ? buildLenses(shown, document, isWritable) : []),
       ...this.accessLenses(document.uri.authority),
     ].map((command) => new vscode.CodeLens(top, { command: '', ...command }));
+    return [...buildConflictLenses(document), ...atTop];
   }
 
   /** VS Code's own message for typing in a read-only file can't be set for a single file. */
@@ -88,6 +90,25 @@ export class ValueLenses extends DisposableOwner {
 }
 
 type Lens = Pick<vscode.Command, 'title' | 'arguments'> & { readonly command?: string };
+
+/** VS Code highlights conflict markers everywhere, but offers its own CodeLenses only in files. */
+function buildConflictLenses(document: vscode.TextDocument): vscode.CodeLens[] {
+  if (!document.isDirty) return [];
+
+  const choices = [
+    [l10n.t('Keep Yours'), 'mine'],
+    [l10n.t('Keep Server’s'), 'theirs'],
+    [l10n.t('Keep Both'), 'both'],
+  ] as const;
+  const command = Commands.znodeResolveConflict;
+  return findConflicts(document.getText()).flatMap((conflict) => {
+    const start = document.positionAt(conflict.start);
+    return choices.map(([title, resolution]) => {
+      const lens = { title, command, arguments: [document.uri, conflict, resolution] };
+      return new vscode.CodeLens(new vscode.Range(start, start), lens);
+    });
+  });
+}
 
 function buildLenses(
   shown: EditorContent,

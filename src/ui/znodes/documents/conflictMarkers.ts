@@ -1,0 +1,79 @@
+import * as l10n from '../../../base/l10n';
+
+/** Lines that both the user and another client changed, between Git's conflict markers. */
+export interface Conflict {
+  /** The offset of the first marker. */
+  readonly start: number;
+  /** The text from the first marker through the last one, with its line ending. */
+  readonly marked: string;
+  /** Each side's lines, with their line endings. */
+  readonly mine: string;
+  readonly theirs: string;
+}
+
+/** The lines of a conflict that the user keeps. */
+export type Resolution = 'mine' | 'theirs' | 'both';
+
+/** A formatter may have indented the marker. */
+const MARKER = /^\s*([<=>])\1{6}(?:\s|$)/;
+
+/** Returns the lines of a conflict. They are in Git's format, which VS Code highlights. */
+export function markConflict(mine: readonly string[], theirs: readonly string[]): string[] {
+  return [
+    `<<<<<<< ${l10n.t('Yours')}`,
+    ...mine,
+    '=======',
+    ...theirs,
+    `>>>>>>> ${l10n.t('Server')}`,
+  ];
+}
+
+/** Lists the conflicts that still have all three markers. */
+export function findConflicts(text: string): Conflict[] {
+  const conflicts: Conflict[] = [];
+  let open: { start: number; mine: string; theirs?: string } | undefined;
+  let end = 0;
+  for (const line of text.split(/(?<=\n)/)) {
+    const marker = MARKER.exec(line)?.[1];
+    if (marker === '<') open = { start: end, mine: '' };
+    end += line.length;
+    if (!open || marker === '<') continue;
+
+    const { start, mine, theirs } = open;
+    if (theirs === undefined) {
+      if (marker === '=') open.theirs = '';
+      else open.mine += line;
+    } else if (marker === '>') {
+      conflicts.push({ start, marked: text.slice(start, end), mine, theirs });
+      open = undefined;
+    } else {
+      open.theirs += line;
+    }
+  }
+
+  return conflicts;
+}
+
+/** Replaces a conflict with the chosen lines. Returns `text` itself if the conflict is gone. */
+export function resolveConflict(text: string, conflict: Conflict, resolution: Resolution): string {
+  const { marked, mine, theirs } = conflict;
+  // A CodeLens lags behind the text, so its conflict may have moved.
+  const start = text.startsWith(marked, conflict.start) ? conflict.start : text.indexOf(marked);
+  if (start < 0) return text;
+
+  const kept = { mine, theirs, both: mine + theirs }[resolution];
+  const resolved = text.slice(0, start) + kept + text.slice(start + marked.length);
+  // If the last marker ends the text, the value had no final newline.
+  return marked.endsWith('\n') ? resolved : resolved.replace(/\r?\n$/, '');
+}
+
+/**
+ * Finds a marker that a merge left in a draft, even if the user has deleted the other two.
+ * @param original the server's text. Lines that it has too are part of the value.
+ * @returns the marker's line number, starting at 1
+ */
+export function findLeftoverMarker(original: string, draft: string): number | undefined {
+  const known = new Set(original.split(/\r?\n/));
+  const at = draft.split(/\r?\n/).findIndex((line) => MARKER.test(line) && !known.has(line));
+  return at < 0 ? undefined : at + 1;
+}

@@ -1,0 +1,87 @@
+import * as vscode from 'vscode';
+import * as l10n from '../../../base/l10n';
+import { displayName } from '../../../domain/znodes/displayName';
+import { versionOf } from '../../../domain/znodes/stat';
+import { mayTakeFocus } from '../../shared/host/commandContext';
+import { createTextEdit, findDocument } from '../../shared/host/editors';
+import { decodeRules } from '../../shared/host/settings';
+import type { Prompter } from '../../shared/prompts/prompter';
+import type { BaseVersions } from './baseVersions';
+import {
+  findLeftoverMarker,
+  resolveConflict,
+  type Conflict,
+  type Resolution,
+} from './conflictMarkers';
+import { renderData, type FormattedValues } from './content';
+import { mergeLines } from './mergeLines';
+import type { CurrentValue } from './save';
+
+export interface MergeContext {
+  readonly baseVersions: BaseVersions;
+  readonly formattedValues: FormattedValues;
+  readonly ui: Pick<Prompter, 'notify'>;
+}
+
+/**
+ * Merges the server's value into a draft, whose next save may then replace that value. It is one
+ * edit, and Undo takes back both effects.
+ * @param getTypedText returns the draft without the changes of on-save actions
+ */
+export async function mergeIntoDraft(
+  document: vscode.TextDocument,
+  getTypedText: () => string,
+  { data, stat }: CurrentValue,
+  { baseVersions, formattedValues, ui }: MergeContext,
+): Promise<void> {
+  // The only way to keep a document unsaved is to fail its save, which VS Code always reports.
+  if (mayTakeFocus()) await vscode.commands.executeCommand('notifications.hideToasts');
+
+  const { uri } = document;
+  const key = uri.toString();
+  const name = displayName(uri.path);
+  const content = renderData(uri.path, data, Infinity, decodeRules(uri.authority));
+  if (content.readOnly !== undefined) {
+    const message = l10n.t('{0} can’t be merged: the server’s value isn’t editable text.', name);
+    return ui.notify({ severity: 'warning', message });
+  }
+
+  const theirs = new TextDecoder().decode(formattedValues.apply(key, content).bytes);
+  const before = document.getText();
+  const after = mergeLines(baseVersions.getText(key), getTypedText(), theirs);
+  const edit = createTextEdit(document, after);
+  // VS Code refuses the edit if the user has typed meanwhile.
+  if (edit && !(await vscode.workspace.applyEdit(edit))) {
+    const message = l10n.t('The text changed while it was being saved. Save again.');
+    return ui.notify({ severity: 'warning', message });
+  }
+
+  baseVersions.onMerged(key, { base: versionOf(stat), text: theirs }, { before, after });
+  const line = findLeftoverMarker(theirs, after);
+  if (line !== undefined) revealLine(document, line - 1);
+
+  const message =
+    line === undefined
+      ? l10n.t('Your draft of {0} now has the server’s changes too. Save to write it.', name)
+      : l10n.t('Your draft of {0} has conflicts. Choose the lines to keep, then save.', name);
+  ui.notify({ severity: 'info', message });
+}
+
+/** Replaces one of a draft's conflicts with the lines that the user chose. */
+export async function resolveInDraft(
+  uri: vscode.Uri,
+  conflict: Conflict,
+  resolution: Resolution,
+): Promise<void> {
+  const document = findDocument(uri);
+  const edit =
+    document && createTextEdit(document, resolveConflict(document.getText(), conflict, resolution));
+  if (edit) await vscode.workspace.applyEdit(edit);
+}
+
+function revealLine(document: vscode.TextDocument, line: number): void {
+  const editor = vscode.window.activeTextEditor;
+  if (editor?.document !== document) return;
+  editor.selection = new vscode.Selection(line, 0, line, 0);
+  editor.revealRange(editor.selection, vscode.TextEditorRevealType.InCenter);
+}
