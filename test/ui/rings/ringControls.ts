@@ -113,7 +113,8 @@ export const ringControls = (scene: () => Scene) =>
       await checkLayout(workbench, 'ring');
     });
 
-    it('shows the ring, the key field and the server table together at 1100×700', async () => {
+    /** Narrows the window until the test ends. */
+    async function resizeWindow(width: number): Promise<void> {
       const size = workbench.page.viewportSize();
       onTestFinished(async () => {
         if (size) await workbench.page.setViewportSize(size);
@@ -121,10 +122,27 @@ export const ringControls = (scene: () => Scene) =>
         await expect.poll(() => evaluate('innerWidth')).toBeGreaterThan(NARROW);
         await evaluate(TWO_FRAMES);
       });
-      await workbench.page.setViewportSize({ width: 1100, height: 700 });
+      await workbench.page.setViewportSize({ width, height: 700 });
       await expect.poll(() => evaluate('innerWidth')).toBeLessThan(NARROW);
+    }
+
+    it('shows the ring, the key field and the server table together at 1100×700', async () => {
+      await resizeWindow(1100);
       await page().locator('.magnifier').waitFor();
       await expect.poll(() => evaluate(CUT_OFF)).toEqual([]);
+    });
+
+    it('says what moves below the table if the page is as narrow as beside Chat', async () => {
+      await resizeWindow(700);
+      await page()
+        .getByRole('button', { name: /^Remove/ })
+        .first()
+        .click();
+      const answer = page().locator('.repeated-answer', { hasText: /\d% of/ });
+      await answer.waitFor();
+      expect(await page().locator('h1').innerText()).toContain(await answer.innerText());
+      await page().getByRole('button', { name: 'Reset' }).click();
+      await answer.waitFor({ state: 'detached' });
     });
 
     it('reaches every control with Tab', async () => {
