@@ -50,7 +50,7 @@ export class BaseVersions {
    * The base before each reload or merge, by the `hashChange` of that edit. Like VS Code's undo stack, it
    * outlives the document.
    */
-  private readonly reloads = new Map<string, Map<string, ValueVersion | undefined>>();
+  private readonly reloads = new Map<string, Map<string, CurrentBase | undefined>>();
   /** The documents with unsaved changes, including those whose base is unknown. */
   private readonly unsaved: Map<string, ValueVersion | undefined>;
 
@@ -104,10 +104,10 @@ export class BaseVersions {
     const undone = hashChange(change.after, change.before);
     if (!reloads.has(undone)) return;
 
-    const base = reloads.get(undone);
-    if (base) this.current.set(uri, { base });
+    const earlier = reloads.get(undone);
+    if (earlier) this.current.set(uri, earlier);
     else this.current.delete(uri);
-    this.keep(uri, base);
+    this.keep(uri, earlier?.base);
   }
 
   /** Records the version that a save wrote. */
@@ -120,7 +120,7 @@ export class BaseVersions {
 
   /** Records that an edit has merged the value `read` into a draft. */
   onMerged(uri: string, read: ReadVersion, edit: { before: string; after: string }): void {
-    this.rememberBase(uri, edit.before, edit.after, this.get(uri));
+    this.rememberBase(uri, edit.before, edit.after, this.current.get(uri));
     this.current.set(uri, read);
     this.keep(uri, read.base);
   }
@@ -152,11 +152,17 @@ export class BaseVersions {
     const isSameVersion = old !== undefined && sameVersion(old.base, read.base);
     if (isSameVersion && (old.rendering ?? read.rendering) === read.rendering) return;
 
-    this.rememberBase(uri, before, read.text, isSameVersion ? undefined : old?.base);
+    // A busy znode reloads every second, so its texts aren't kept.
+    this.rememberBase(
+      uri,
+      before,
+      read.text,
+      old && !isSameVersion ? { base: old.base } : undefined,
+    );
   }
 
   /** Stores the base that the document gets back if this edit is undone. */
-  private rememberBase(uri: string, before: string, after: string, base?: ValueVersion): void {
+  private rememberBase(uri: string, before: string, after: string, base?: CurrentBase): void {
     const earlier = [...(this.reloads.get(uri) ?? [])].slice(1 - MAX_RELOADS);
     this.reloads.set(uri, new Map(earlier).set(hashChange(before, after), base));
   }

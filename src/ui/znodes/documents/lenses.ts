@@ -264,7 +264,11 @@ class StatLenses extends DisposableOwner {
     }
 
     const parts = buildStatLine(znode.path, metadata, Date.now(), vscode.env.language);
-    return parts.map((part) => ({ ...part, arguments: [uri] }));
+    // The version would otherwise pass for that of the text below it.
+    const outdated = this.files.isOutdatedDraft(uri, metadata.stat)
+      ? [{ title: l10n.t('Changed on the server: Compare…'), command: Commands.znodeCompareWith }]
+      : [];
+    return [...outdated, ...parts].map((part) => ({ ...part, arguments: [uri] }));
   }
 
   private async read(uri: vscode.Uri, session: Session, path: ZPath) {

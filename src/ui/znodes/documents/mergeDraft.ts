@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import * as l10n from '../../../base/l10n';
+import { sentences } from '../../../domain/common/joinText';
 import { displayName } from '../../../domain/znodes/displayName';
 import { versionOf } from '../../../domain/znodes/stat';
 import { mayTakeFocus } from '../../shared/host/commandContext';
@@ -15,9 +16,11 @@ import {
 } from './conflictMarkers';
 import { renderData, type FormattedValues } from './content';
 import { mergeLines } from './mergeLines';
+import type { ZnodeFileSystem } from './provider';
 import type { CurrentValue } from './save';
 
 export interface MergeContext {
+  readonly files: Pick<ZnodeFileSystem, 'setContent'>;
   readonly baseVersions: BaseVersions;
   readonly formattedValues: FormattedValues;
   readonly ui: Pick<Prompter, 'notify'>;
@@ -32,7 +35,7 @@ export async function mergeIntoDraft(
   document: vscode.TextDocument,
   getTypedText: () => string,
   { data, stat }: CurrentValue,
-  { baseVersions, formattedValues, ui }: MergeContext,
+  { files, baseVersions, formattedValues, ui }: MergeContext,
 ): Promise<void> {
   // The only way to keep a document unsaved is to fail its save, which VS Code always reports.
   if (mayTakeFocus()) await vscode.commands.executeCommand('notifications.hideToasts');
@@ -40,15 +43,17 @@ export async function mergeIntoDraft(
   const { uri } = document;
   const key = uri.toString();
   const name = displayName(uri.path);
-  const content = renderData(uri.path, data, Infinity, decodeRules(uri.authority));
+  const rules = decodeRules(uri.authority);
+  const content = formattedValues.apply(key, renderData(uri.path, data, Infinity, rules));
   if (content.readOnly !== undefined) {
     const message = l10n.t('{0} can’t be merged: the server’s value isn’t editable text.', name);
     return ui.notify({ severity: 'warning', message });
   }
 
-  const theirs = new TextDecoder().decode(formattedValues.apply(key, content).bytes);
+  const theirs = new TextDecoder().decode(content.bytes);
   const before = document.getText();
-  const after = mergeLines(baseVersions.getText(key), getTypedText(), theirs);
+  const base = baseVersions.getText(key);
+  const after = mergeLines(base, getTypedText(), theirs);
   const edit = createTextEdit(document, after);
   // VS Code refuses the edit if the user has typed meanwhile.
   if (edit && !(await vscode.workspace.applyEdit(edit))) {
@@ -57,14 +62,24 @@ export async function mergeIntoDraft(
   }
 
   baseVersions.onMerged(key, { base: versionOf(stat), text: theirs }, { before, after });
+  files.setContent(uri, content);
+
   const line = findLeftoverMarker(theirs, after);
   if (line !== undefined) revealLine(document, line - 1);
+  ui.notify({ severity: 'info', message: describeMerge(name, line !== undefined, base) });
+}
 
-  const message =
-    line === undefined
-      ? l10n.t('Your draft of {0} now has the server’s changes too. Save to write it.', name)
-      : l10n.t('Your draft of {0} has conflicts. Choose the lines to keep, then save.', name);
-  ui.notify({ severity: 'info', message });
+function describeMerge(name: string, hasConflicts: boolean, base: string | undefined): string {
+  if (!hasConflicts) {
+    return l10n.t('Your draft of {0} now has the server’s changes too. Save to write it.', name);
+  }
+
+  return sentences(
+    l10n.t('Your draft of {0} has conflicts. Choose the lines to keep, then save.', name),
+    base === undefined
+      ? l10n.t('Its original text is unknown, so every difference is marked.')
+      : undefined,
+  );
 }
 
 /** Replaces one of a draft's conflicts with the lines that the user chose. */
