@@ -3,7 +3,7 @@ import { isLong } from '../../tools/long';
 import { longIt } from '../../tools/longIt';
 import { CREDENTIALS, DAY_MS, pastTimes, startPrometheus } from '../../tools/prometheus';
 import { accessibilityProblems } from '../support/accessibility';
-import { checkLayout } from '../support/layout';
+import { checkColumnsFit, checkLayout } from '../support/layout';
 import { disconnect, type Scene } from '../support/scene';
 import { unfold } from '../support/sections';
 import { normalizeText } from '../support/text';
@@ -111,6 +111,7 @@ export const limits = (scene: () => Scene) =>
       await page().locator('[data-rule="limit-approaching"]').waitFor();
       await expect.poll(() => text('[data-limit="heap"]')).toContain('not growing');
       await expect.poll(() => accessibilityProblems(workbench)).toEqual([]);
+      await checkColumnsFit(workbench, '[data-limit]');
       if (isLong) await checkLayout(workbench, 'health-limits');
     });
 

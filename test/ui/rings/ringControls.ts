@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { Kazoo } from '../../tools/kazoo.mjs';
 import { accessibilityProblems, COLOR_RULES } from '../support/accessibility';
-import { checkLayout, measureFirstScreen } from '../support/layout';
+import { checkColumnsFit, checkLayout, measureFirstScreen } from '../support/layout';
 import { connect, type Scene } from '../support/scene';
 import { normalizeText } from '../support/text';
 import { CHECKED_THEMES } from '../support/themes';
@@ -328,6 +328,7 @@ export const ringControls = (scene: () => Scene) =>
         (await width('.scroll:has(.strategies)')) ?? 0,
         0,
       );
+      await checkColumnsFit(workbench, '.strategies');
       const names = await texts('.strategies tbody .title');
       expect(names).toContain('Least requests');
       expect(names).toHaveLength(6);

@@ -127,3 +127,28 @@ export async function checkLayout(workbench: Workbench, name: string): Promise<v
   await workbench.run('View: Toggle Primary Side Bar Visibility');
   await page.locator('.part.sidebar').waitFor();
 }
+
+/** A page's width on a laptop of 1366 pixels, between the side bar and Chat. */
+const BESIDE_CHAT = 712;
+
+/** Checks that a table shows all of its columns beside Chat, without scrolling sideways. */
+export async function checkColumnsFit(workbench: Workbench, table: string): Promise<void> {
+  const { page } = workbench;
+  const original = page.viewportSize();
+  if (!original) throw new Error('The window has no fixed size.');
+
+  const pageWidth = () => runInPage<number>(workbench, '() => innerWidth');
+  const before = await pageWidth();
+  await page.setViewportSize({ ...original, width: original.width - before + BESIDE_CHAT });
+  try {
+    await expect.poll(pageWidth).toBeLessThan(BESIDE_CHAT + 10);
+    const measureHidden = `() => {
+      const { scrollWidth, clientWidth } = document.querySelector('${table}').closest('.scroll');
+      return scrollWidth - clientWidth;
+    }`;
+    await expect.poll(() => runInPage(workbench, measureHidden)).toBe(0);
+  } finally {
+    await page.setViewportSize(original);
+    await expect.poll(pageWidth).toBeGreaterThan(BESIDE_CHAT + 10);
+  }
+}
