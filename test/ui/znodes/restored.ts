@@ -125,7 +125,15 @@ export const restored = (scene: () => Scene) =>
       await scene().kazoo.set('/cfg/unsaved', 'by others');
       await workbench.tab('unsaved').click();
       await page.locator('.codelens-decoration a', { hasText: 'Connect' }).click();
-      await expect.poll(lenses).toEqual([expect.stringMatching(/^Version 1 · /), '|', 'ACL: open']);
+      await expect
+        .poll(lenses)
+        .toEqual([
+          'Changed on the server: Compare…',
+          '|',
+          expect.stringMatching(/^Version 1 · /),
+          '|',
+          'ACL: open',
+        ]);
       expect(await text()).toBe('mine');
       await sideBar.rowByPath('Local', 'cfg', 'deep', 'er');
       await workbench.tab('app.json').click();
