@@ -39,10 +39,6 @@ export const ensembles = (scene: () => Scene) =>
       await kazoo.create('/load');
       ({ workbench } = scene());
       await workbench.closeEditors();
-      if (isLong && isSelected('subtrees')) {
-        await workbench.contextMenu(workbench.row('Sandbox'), 'Stop Sandbox');
-      }
-
       if (isLong && isSelected('history')) await rm(join(workbench.workspace, 'all.zkplan.json'));
       for (const name of isSelected('connections') ? ['Local', 'Bob'] : []) {
         await workbench.contextMenu(workbench.row(name), 'Remove Connection…');
