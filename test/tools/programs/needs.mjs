@@ -11,6 +11,12 @@ import { PROGRAMS } from './programs.mjs';
 const TESTS = fileURLToPath(new URL('../../', import.meta.url));
 
 /**
+ * Most tests share their helpers, and reading a file is slow on Windows.
+ * @type {Map<string, string[]>}
+ */
+const helpersByFile = new Map();
+
+/**
  * Lists the programs that the tests of a file need.
  * @param {string} file absolute, or relative to the project
  * @returns {{ program: ProgramName, title: string }[]} only tests whose full title contains `title`
@@ -32,6 +38,13 @@ export function listNeeds(file) {
 
 /** The files in test/ whose code a file imports. @param {string} file */
 function listHelpers(file) {
+  const helpers = helpersByFile.get(file) ?? readHelpers(file);
+  helpersByFile.set(file, helpers);
+  return helpers;
+}
+
+/** @param {string} file */
+function readHelpers(file) {
   return [...readFileSync(file, 'utf8').matchAll(/^import (?!type )[^;]*?'(\.[^']+)'/gm)]
     .map(([, path = '']) => join(dirname(file), path.endsWith('.mjs') ? path : `${path}.ts`))
     .filter((path) => path.startsWith(TESTS) && existsSync(path));
