@@ -1,7 +1,7 @@
 /**
  * Entry point for the tests that run in the extension host. `ZKW_TEST_FILES` is a regular
  * expression that selects test files. Results go to the JSON file named by `ZKW_TEST_REPORT`, which
- * test/tools/run-host.mjs reads.
+ * test/tools/runner/run-host.mjs reads.
  */
 
 import { readdirSync, writeFileSync } from 'node:fs';

@@ -1,7 +1,7 @@
 import { copyFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { longIt } from '../tools/longIt';
+import { longIt } from '../tools/vitest/longIt';
 import { checkLayout } from './support/layout';
 import type { Scene } from './support/scene';
 import type { Workbench } from './support/workbench';

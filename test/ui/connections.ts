@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { ZPath } from '../../src/domain/znodes/path';
 import { createNodeClient } from '../../src/zk/engine/nodeClient';
-import { longIt } from '../tools/longIt';
+import { longIt } from '../tools/vitest/longIt';
 import { startProxy, type Proxy } from '../tools/zookeeper/proxy.mjs';
 import type { Pane } from './support/pane';
 import type { Scene } from './support/scene';

@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { startKazoo } from '../tools/kazoo.mjs';
+import { startKazoo } from '../tools/oracles/kazoo.mjs';
 import { startStandalone } from '../tools/zookeeper/server.mjs';
 import { defineBuildTask } from './support/buildTask';
 import { cleanUpAfterFailures } from './support/failures';

@@ -1,6 +1,6 @@
 import { beforeAll, describe } from 'vitest';
-import { startKazoo } from '../tools/kazoo.mjs';
-import { isLong } from '../tools/long';
+import { startKazoo } from '../tools/oracles/kazoo.mjs';
+import { isLong } from '../tools/vitest/long';
 import { PLAIN_EDITORS } from '../tools/vscode/settings.mjs';
 import { startProxy, type Proxy } from '../tools/zookeeper/proxy.mjs';
 import { startStandalone } from '../tools/zookeeper/server.mjs';

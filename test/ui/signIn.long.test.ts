@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { type Kazoo, startKazoo } from '../tools/kazoo.mjs';
-import { onlyIf } from '../tools/onlyIf';
-import { canCheckPasswords, startSshServers } from '../tools/ssh.mjs';
+import { canCheckPasswords, startSshServers } from '../tools/access/ssh.mjs';
+import { type Kazoo, startKazoo } from '../tools/oracles/kazoo.mjs';
+import { onlyIf } from '../tools/vitest/onlyIf';
 import { startWithSasl } from '../tools/zookeeper/saslServer';
 import { Dialog } from './support/dialog';
 import { cleanUpAfterFailures } from './support/failures';

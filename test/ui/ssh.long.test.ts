@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { SSH_SECRET, startSshServers } from '../tools/ssh.mjs';
+import { SSH_SECRET, startSshServers } from '../tools/access/ssh.mjs';
 import { Dialog } from './support/dialog';
 import { cleanUpAfterFailures } from './support/failures';
 import { local, openScene, type Scene } from './support/scene';

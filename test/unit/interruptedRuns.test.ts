@@ -13,7 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { ON_POSIX } from '../tools/posix';
+import { ON_POSIX } from '../tools/vitest/posix';
 
 let folder: string;
 const file = (path: string): string => join(folder, path);
@@ -38,7 +38,7 @@ const environment = () => ({
 
 describe.each([
   ['npm start', ['scripts/start.mjs']],
-  ['npm test', ['test/tools/test.mjs', 'lint']],
+  ['npm test', ['test/tools/runner/test.mjs', 'lint']],
 ])('the first %s', (_, args) => {
   it.each(['SIGINT', 'SIGKILL'] as const)(
     'leaves no installer or file after %s',

@@ -9,7 +9,7 @@ import { evaluatePlanText } from '../../src/domain/capacity/report/plan';
 import { isProblems } from '../../src/domain/common/problem';
 import { readRingFile } from '../../src/domain/rings/ringFile';
 import { openTree } from '../../src/services/znodes/subtree/openTree';
-import { listJsonFields } from '../tools/typedInterface';
+import { listJsonFields } from '../tools/schemas/typedInterface';
 import { readSaved } from './services/znodes/subtree/savedTrees';
 
 const HINT =

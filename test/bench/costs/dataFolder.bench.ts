@@ -9,7 +9,7 @@ import { FolderProblems } from '../../../src/sandbox/history/findings';
 import { HistoryReplayer } from '../../../src/sandbox/history/historyReplayer';
 import { Recording } from '../../../src/sandbox/history/recording';
 import { JuteWriter } from '../../../src/zk/wire/juteWriter';
-import { startKazoo } from '../../tools/kazoo.mjs';
+import { startKazoo } from '../../tools/oracles/kazoo.mjs';
 import { startStandalone } from '../../tools/zookeeper/server.mjs';
 import { inTurns, record, wallMs } from '../measure';
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { it, onTestFinished } from 'vitest';
-import { onlyIf } from '../../tools/onlyIf';
+import { onlyIf } from '../../tools/vitest/onlyIf';
 import { startStandalone } from '../../tools/zookeeper/server.mjs';
 import { quantile, record } from '../measure';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type * as Ours from '../../../src/domain/rings/placement/createPlacement';
-import { cpuMs } from '../../tools/cpuTime';
 import { ensureHashRing } from '../../tools/placement/hashRing.mjs';
+import { cpuMs } from '../../tools/vitest/cpuTime';
 import { inTurns, record } from '../measure';
 import { importBundled } from './bundle';
 

@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 
 export const EXTENSION_ID = 'zookeeper-workbench.zookeeper-workbench';
 
-type KazooTools = typeof import('../../tools/kazoo.mjs');
+type KazooTools = typeof import('../../tools/oracles/kazoo.mjs');
 type ProxyTools = typeof import('../../tools/zookeeper/proxy.mjs');
 type ServerTools = typeof import('../../tools/zookeeper/server.mjs');
 export type Kazoo = Awaited<ReturnType<KazooTools['startKazoo']>>;
@@ -72,7 +72,7 @@ export async function stopZooKeepers(): Promise<void> {
 
 async function start(): Promise<Running> {
   const { startStandalone } = await load<ServerTools>('zookeeper/server.mjs');
-  const { startKazoo } = await load<KazooTools>('kazoo.mjs');
+  const { startKazoo } = await load<KazooTools>('oracles/kazoo.mjs');
   const server = await startStandalone();
   try {
     return { server, kazoo: await startKazoo(server.connectString) };

@@ -9,8 +9,8 @@ import {
 } from '../../../src/services/health/check/checkApplications';
 import type { ZkClient } from '../../../src/zk/api/client';
 import { RateLimiter } from '../../../src/zk/api/rateLimiter';
-import { unpackDataFolder } from '../../tools/dataFolders';
-import { longIt } from '../../tools/longIt';
+import { unpackDataFolder } from '../../tools/recordings/dataFolders';
+import { longIt } from '../../tools/vitest/longIt';
 import { emptyServer } from '../emptyServer';
 import { closeAll, connected, path } from '../engineSupport';
 import { zkw, zkwInProcess } from '../zkwProcess';

@@ -9,7 +9,7 @@ import { assessLimits } from '../../../src/domain/health/limits/assessLimits';
 import { checkLimits } from '../../../src/domain/health/limits/limitRule';
 import { checkPlan } from '../../../src/domain/health/rules/planRules';
 import { checkServers } from '../../../src/domain/health/rules/serverRules';
-import { checkScrapeConfig, testRules } from '../../tools/configPrograms.mjs';
+import { checkScrapeConfig, testRules } from '../../tools/oracles/configPrograms.mjs';
 import { findFile, generateFiles } from '../../unit/domain/capacity/config/configSupport';
 import { evaluateOrThrow, inputOf } from '../../unit/domain/capacity/plan/planSupport';
 import { CASES, onFirst } from './alertCases';

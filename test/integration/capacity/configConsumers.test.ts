@@ -12,7 +12,7 @@ import {
   checkRules,
   checkTwemproxy,
   checkUnit,
-} from '../../tools/configPrograms.mjs';
+} from '../../tools/oracles/configPrograms.mjs';
 import {
   findFile,
   generateFiles,

@@ -12,8 +12,8 @@ import { systemd } from '../../../src/domain/capacity/config/targets/systemd';
 import { isKeptSetting } from '../../../src/domain/capacity/inputs/ensembleFields';
 import type { EvaluatedPlan } from '../../../src/domain/capacity/report/plan';
 import { isProblems } from '../../../src/domain/common/problem';
-import { checkUnit } from '../../tools/configPrograms.mjs';
-import { effort } from '../../tools/long';
+import { checkUnit } from '../../tools/oracles/configPrograms.mjs';
+import { effort } from '../../tools/vitest/long';
 import { anyCharacter } from '../../unit/anyCharacter';
 import {
   findFile,

@@ -6,7 +6,7 @@ import { silentLogger } from '../../../src/base/logger';
 import { surveyEnsemble } from '../../../src/services/health/check/surveyEnsemble';
 import { EnsembleSampler } from '../../../src/services/health/monitor/sampler';
 import { RateLimiter } from '../../../src/zk/api/rateLimiter';
-import { longIt } from '../../tools/longIt';
+import { longIt } from '../../tools/vitest/longIt';
 import { fourLetterWord } from '../../tools/zookeeper/fourLetterWord.mjs';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import type { ZkEnsemble } from '../../tools/zookeeper/zkEnsemble.mjs';

@@ -9,7 +9,7 @@ import { lintZooCfg } from '../../../src/domain/capacity/config/lint/lint';
 import { merge } from '../../../src/domain/capacity/config/merge/merge';
 import { configFiles } from '../../../src/domain/capacity/config/write';
 import { isProblems } from '../../../src/domain/common/problem';
-import { effort } from '../../tools/long';
+import { effort } from '../../tools/vitest/long';
 import { ensureZooKeeper } from '../../tools/zookeeper/install.mjs';
 import { evaluateSample } from '../../unit/domain/capacity/config/configSupport';
 import { applyQuickFix } from '../../unit/domain/capacity/config/lint/applyFix';

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import type { LoadTestResult } from '../../../src/domain/capacity/inputs/loadTestFields';
 import type { MeasuredStep } from '../../../src/services/capacity/loadTest/steps';
-import { startKazoo } from '../../tools/kazoo.mjs';
+import { startKazoo } from '../../tools/oracles/kazoo.mjs';
 import { ensureSlowFsync } from '../../tools/zookeeper/preload.mjs';
 import { startStandalone } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';

@@ -21,7 +21,7 @@ import {
   startLocal,
 } from '../../../src/ui/capacity/plan/local/startLocal';
 import { type Answer, ScriptedUser } from '../../fakes/scriptedUser';
-import { longIt } from '../../tools/longIt';
+import { longIt } from '../../tools/vitest/longIt';
 import { classArchive } from '../../tools/zookeeper/classArchive.mjs';
 import { ensureZooKeeper } from '../../tools/zookeeper/install.mjs';
 import { freePorts } from '../../tools/zookeeper/ports.mjs';

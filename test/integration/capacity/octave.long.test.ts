@@ -16,7 +16,7 @@ import {
   solveMmc,
 } from '../../../src/domain/capacity/queueing/openQueues';
 import { seededRandom } from '../../simulation/random';
-import { callOctave } from '../../tools/octave.mjs';
+import { callOctave } from '../../tools/oracles/octave.mjs';
 
 const random = seededRandom(20261123);
 const real = (from: number, to: number): number => from + (to - from) * random();

@@ -8,7 +8,7 @@ import { isProblems } from '../../../src/domain/common/problem';
 import { DEFAULT_MAX_BUFFER } from '../../../src/domain/znodes/maxBuffer';
 import { ZkError } from '../../../src/zk/api/errors';
 import { seededRandom } from '../../simulation/random';
-import { seedFrom } from '../../tools/long';
+import { seedFrom } from '../../tools/vitest/long';
 import { NEWEST_RELEASE } from '../../tools/zookeeper/install.mjs';
 import { evaluateOrThrow, inputOf } from '../../unit/domain/capacity/plan/planSupport';
 import { closeAll, path } from '../engineSupport';

@@ -3,7 +3,7 @@ import { checkTree, type TreeCheckOptions } from '../../../src/services/health/c
 import { runCheck } from '../../../src/services/health/check/runCheck';
 import type { ZkClient } from '../../../src/zk/api/client';
 import { RateLimiter } from '../../../src/zk/api/rateLimiter';
-import { longIt } from '../../tools/longIt';
+import { longIt } from '../../tools/vitest/longIt';
 import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import { emptyServer } from '../emptyServer';
 import { closeAll, connected, path } from '../engineSupport';

@@ -20,8 +20,8 @@ import { withFollowerReader } from '../../../src/services/znodes/subtree/followe
 import type { ZkClient } from '../../../src/zk/api/client';
 import { createNodeClient } from '../../../src/zk/engine/nodeClient';
 import { Sessions, type Session } from '../../../src/zk/sessions';
-import { type Kazoo, startKazoo } from '../../tools/kazoo.mjs';
-import { longIt } from '../../tools/longIt';
+import { type Kazoo, startKazoo } from '../../tools/oracles/kazoo.mjs';
+import { longIt } from '../../tools/vitest/longIt';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import {
   bytes,

@@ -7,7 +7,7 @@ import {
   isCloseEnough,
   SHAPE_LIMIT,
 } from '../../simulation/growthShapes';
-import { DAY_MS, startPrometheus } from '../../tools/prometheus';
+import { DAY_MS, startPrometheus } from '../../tools/applications/prometheus';
 
 const NO_SERVERS = { samples: [], details: new Map() };
 const ZNODES = 100_000;

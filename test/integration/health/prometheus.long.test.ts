@@ -14,7 +14,7 @@ import {
   DAY_MS,
   pastTimes,
   startPrometheus,
-} from '../../tools/prometheus';
+} from '../../tools/applications/prometheus';
 import { fourLetterWord } from '../../tools/zookeeper/fourLetterWord.mjs';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import { closeAll, connected, path } from '../engineSupport';

@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { saveConnections } from '../../tools/savedConnections';
-import { startSshServers } from '../../tools/ssh.mjs';
+import { startSshServers } from '../../tools/access/ssh.mjs';
+import { saveConnections } from '../../tools/zkw/savedConnections';
 import { startStandalone } from '../../tools/zookeeper/server.mjs';
 import { zkw } from '../zkwProcess';
 

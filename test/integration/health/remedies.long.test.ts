@@ -11,7 +11,7 @@ import { createInterface } from 'node:readline';
 import { expect, onTestFinished, test } from 'vitest';
 import { toSteps } from '../../../src/domain/findings/rule';
 import { LOSSY_REMEDIES } from '../../../src/domain/health/rules/lossyRemedies';
-import { type Kazoo, startKazoo } from '../../tools/kazoo.mjs';
+import { type Kazoo, startKazoo } from '../../tools/oracles/kazoo.mjs';
 import { ensureZooKeeper } from '../../tools/zookeeper/install.mjs';
 import { program, zkw } from '../zkwProcess';
 import { FAULTS, SMALL_DISK } from './campaign/faults';

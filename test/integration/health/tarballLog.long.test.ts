@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { suggestLogCommands } from '../../../src/services/health/check/serverLogs';
-import { startSshServers } from '../../tools/ssh.mjs';
+import { startSshServers } from '../../tools/access/ssh.mjs';
 import { makeRelease } from '../../tools/zookeeper/apacheScripts.mjs';
 import { NEWEST_RELEASE } from '../../tools/zookeeper/install.mjs';
 import { freePorts } from '../../tools/zookeeper/ports.mjs';

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { progress } from '../../../src/cli/shared/progress';
 import type { ReportJson } from '../../../src/domain/findings/reportText';
 import type { LimitJson } from '../../../src/domain/health/limits/limitText';
-import { longIt } from '../../tools/longIt';
+import { longIt } from '../../tools/vitest/longIt';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import { closeAll, connected, path } from '../engineSupport';
 import { Terminal } from '../terminal';

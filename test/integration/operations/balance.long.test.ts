@@ -6,7 +6,7 @@ import type { ClientReader } from '../../../src/services/operations/balance/clie
 import { prefixCloser } from '../../../src/services/operations/balance/closers';
 import { rebalance } from '../../../src/services/operations/balance/rebalance';
 import { type Crowd, startCrowd } from '../../tools/crowd/crowd';
-import { startKazoo } from '../../tools/kazoo.mjs';
+import { startKazoo } from '../../tools/oracles/kazoo.mjs';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import type { ZkEnsemble } from '../../tools/zookeeper/zkEnsemble.mjs';
 import {

@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Random } from '../../../src/base/random';
 import { ROLLOUT_LOCK } from '../../../src/domain/znodes/path';
 import { createNodeClient } from '../../../src/zk/engine/nodeClient';
-import { seedFrom } from '../../tools/long';
+import { seedFrom } from '../../tools/vitest/long';
 import { NEWEST_RELEASE } from '../../tools/zookeeper/install.mjs';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import { findAdvisedCommands } from '../advisedCommands';

@@ -2,7 +2,7 @@ import { mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/prom
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
-import { startSshServers } from '../../tools/ssh.mjs';
+import { startSshServers } from '../../tools/access/ssh.mjs';
 import { classArchive } from '../../tools/zookeeper/classArchive.mjs';
 import { ensembleLines, SUPERUSER } from '../../tools/zookeeper/config.mjs';
 import { ensureZooKeeper } from '../../tools/zookeeper/install.mjs';

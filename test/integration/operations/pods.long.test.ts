@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { IMAGE } from '../../../src/domain/capacity/config/targets/container';
 import { KubectlDriver } from '../../../src/services/operations/rollout/kubectlDriver';
 import { Cluster } from '../../tools/kubernetes/cluster';
-import { saveConnections } from '../../tools/savedConnections';
+import { saveConnections } from '../../tools/zkw/savedConnections';
 import { serverMode } from '../../tools/zookeeper/fourLetterWord.mjs';
 import { NAME, runInBash, writeKustomization, writeStage } from '../containerPlan';
 import { emptyServer } from '../emptyServer';

@@ -7,7 +7,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { REALM, startKerberos } from '../../tools/kerberos.mjs';
+import { REALM, startKerberos } from '../../tools/access/kerberos.mjs';
 import { ensureZooKeeper, NEWEST_RELEASE } from '../../tools/zookeeper/install.mjs';
 import { QUICK_JVM } from '../../tools/zookeeper/prepare.mjs';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { progress } from '../../../src/cli/shared/progress';
 import { RolloutObserver } from '../../../src/services/operations/rollout/observer';
-import { saveConnections } from '../../tools/savedConnections';
+import { saveConnections } from '../../tools/zkw/savedConnections';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import type { ZkEnsemble } from '../../tools/zookeeper/zkEnsemble.mjs';
 import { startRunCommand, startWorkload } from '../rolloutSupport';

@@ -5,7 +5,7 @@ import { silentLogger } from '../../../src/base/logger';
 import { ChangeFeed } from '../../../src/services/znodes/feed/changeFeed';
 import { describeFeedLine } from '../../../src/services/znodes/feed/feedLines';
 import { ZnodeCache } from '../../../src/zk/cache/znodeCache';
-import { startKazoo, type Kazoo } from '../../tools/kazoo.mjs';
+import { startKazoo, type Kazoo } from '../../tools/oracles/kazoo.mjs';
 import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs';
 import { closeAll, connected, path } from '../engineSupport';
 import { program } from '../zkwProcess';

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { startKazoo } from '../../tools/kazoo.mjs';
+import { startKazoo } from '../../tools/oracles/kazoo.mjs';
 import type { ServerOptions } from '../../tools/zookeeper/prepare.mjs';
 import { startEnsemble, startStandalone } from '../../tools/zookeeper/server.mjs';
 import { zkwInProcess } from '../zkwProcess';

@@ -8,7 +8,7 @@ import { placeKeys } from '../../../src/services/assistant/placeKeys';
 import { createTree } from '../../../src/services/rings/ringSource';
 import { findSuitableZnode, type TreeSession } from '../../../src/ui/rings/chooseRing';
 import { createNodeClient } from '../../../src/zk/engine/nodeClient';
-import { type Kazoo, startKazoo } from '../../tools/kazoo.mjs';
+import { type Kazoo, startKazoo } from '../../tools/oracles/kazoo.mjs';
 import { openPage, until } from '../../unit/ui/rings/liveRing';
 import { emptyServer } from '../emptyServer';
 import { zkwInProcess } from '../zkwProcess';

@@ -1,8 +1,8 @@
 import { test } from 'vitest';
 import { Random } from '../../../src/base/random';
 import type { Server } from '../../../src/domain/rings/placement/types';
-import { effort } from '../../tools/long';
 import { placeWithHaproxy } from '../../tools/placement/haproxy';
+import { effort } from '../../tools/vitest/long';
 import { expectSameOwners, type Comparison } from './compare';
 import { addressKeys, SEED, servers, pickPoolSize, transportKeys } from './samples';
 

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random';
 import { isProblems } from '../../../src/domain/common/problem';
 import { createPlacement } from '../../../src/domain/rings/placement/createPlacement';
-import { effort } from '../../tools/long';
 import { placeWithNginx } from '../../tools/placement/nginx';
 import type { Placements } from '../../tools/placement/oracle';
+import { effort } from '../../tools/vitest/long';
 import { expectSameOwners, type Comparison } from './compare';
 import { addressKeys, SEED, servers, pickPoolSize, transportKeys } from './samples';
 

@@ -1,6 +1,6 @@
 import type { Random } from '../../../src/base/random';
 import type { Server } from '../../../src/domain/rings/placement/types';
-import { effort, seedFrom } from '../../tools/long';
+import { effort, seedFrom } from '../../tools/vitest/long';
 
 export const SEED = seedFrom('ZKW_PLACEMENT_SEED');
 

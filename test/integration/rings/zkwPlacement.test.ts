@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { isLong } from '../../tools/long';
+import { isLong } from '../../tools/vitest/long';
 import { zkwInProcess, type Outcome } from '../zkwProcess';
 
 const program = fileURLToPath(new URL('../../../dist/cli.js', import.meta.url));

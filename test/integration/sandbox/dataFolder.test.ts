@@ -8,15 +8,15 @@ import { afterAll, afterEach, describe, expect, it, onTestFinished } from 'vites
 import { formatZxid } from '../../../src/domain/znodes/format';
 import { HistoryReplayer } from '../../../src/sandbox/history/historyReplayer';
 import { dataJson } from '../../../src/services/znodes/results/znodeJson';
+import { startKazoo } from '../../tools/oracles/kazoo.mjs';
 import {
   DATA_FOLDERS,
   readExpectedState,
   unpackDataFolder,
   walk,
   type ObservedZnode,
-} from '../../tools/dataFolders';
-import { startKazoo } from '../../tools/kazoo.mjs';
-import { effort } from '../../tools/long';
+} from '../../tools/recordings/dataFolders';
+import { effort } from '../../tools/vitest/long';
 import { zkw, zkwInProcess } from '../zkwProcess';
 
 const program = fileURLToPath(new URL('../../../dist/cli.js', import.meta.url));

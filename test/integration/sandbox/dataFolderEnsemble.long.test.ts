@@ -5,8 +5,8 @@ import { ROOT } from '../../../src/domain/znodes/path';
 import { FolderProblems } from '../../../src/sandbox/history/findings';
 import { findPastChanges } from '../../../src/sandbox/history/pastChanges';
 import { Recording } from '../../../src/sandbox/history/recording';
-import { walk, observeTree, type ObservedZnode } from '../../tools/dataFolders';
-import { startKazoo } from '../../tools/kazoo.mjs';
+import { startKazoo } from '../../tools/oracles/kazoo.mjs';
+import { walk, observeTree, type ObservedZnode } from '../../tools/recordings/dataFolders';
 import { startEnsemble, startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs';
 import { bytes, connected, path, text, until } from '../engineSupport';
 

@@ -14,8 +14,8 @@ import {
   ledgerValue,
   stateAfter,
   UNCOMMITTED,
-} from '../../tools/ledger';
-import { seedFrom } from '../../tools/long';
+} from '../../tools/oracles/ledger';
+import { seedFrom } from '../../tools/vitest/long';
 import { ensureZooKeeper, NEWEST_RELEASE } from '../../tools/zookeeper/install.mjs';
 import { QUICK_JVM } from '../../tools/zookeeper/prepare.mjs';
 import { startEnsemble, type ZkServer } from '../../tools/zookeeper/server.mjs';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
-import { isPosix } from '../../tools/posix';
+import { isPosix } from '../../tools/vitest/posix';
 import { closeAll, connected, path, until } from '../engineSupport';
 import { zkw, zkwInProcess } from '../zkwProcess';
 

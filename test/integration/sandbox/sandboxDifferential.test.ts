@@ -12,7 +12,7 @@ import type { ZnodeStat } from '../../../src/domain/znodes/stat';
 import { sendFourLetterWord } from '../../../src/zk/admin/fourLetterWords';
 import type { CreateMode } from '../../../src/zk/api/client';
 import { ZkError } from '../../../src/zk/api/errors';
-import { effort, seedFrom } from '../../tools/long';
+import { effort, seedFrom } from '../../tools/vitest/long';
 import { ensureZooKeeper } from '../../tools/zookeeper/install.mjs';
 import { startStandalone } from '../../tools/zookeeper/server.mjs';
 import { closeAll, connected, hasWatches, type Watched } from '../engineSupport';

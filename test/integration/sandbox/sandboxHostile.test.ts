@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { JuteWriter } from '../../../src/zk/wire/juteWriter';
 import { OpCode } from '../../../src/zk/wire/protocol';
-import { effort, seedFrom } from '../../tools/long';
+import { effort, seedFrom } from '../../tools/vitest/long';
 import { closeAll, connected, path, until } from '../engineSupport';
 import { headerOf, RawClient } from '../rawClient';
 import { startTestSandbox, type TestSandbox } from './sandboxSupport';

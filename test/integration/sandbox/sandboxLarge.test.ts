@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { JuteWriter } from '../../../src/zk/wire/juteWriter';
 import { OpCode } from '../../../src/zk/wire/protocol';
-import { effort } from '../../tools/long';
+import { effort } from '../../tools/vitest/long';
 import { fourLetterWord } from '../../tools/zookeeper/fourLetterWord.mjs';
 import { closeAll, connected, path, until } from '../engineSupport';
 import { headerOf, RawClient } from '../rawClient';

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { findPython } from '../../tools/programs/find.mjs';
 import { startTestSandbox } from './sandboxSupport';
 
-const SCRIPT = fileURLToPath(new URL('../../tools/recipes.py', import.meta.url));
+const SCRIPT = fileURLToPath(new URL('../../tools/oracles/recipes.py', import.meta.url));
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
 
 test("kazoo's lock, election, queues and party work on the sandbox", async () => {

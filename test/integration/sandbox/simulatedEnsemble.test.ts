@@ -3,7 +3,7 @@ import type { ReportJson } from '../../../src/domain/findings/reportText';
 import { ContentLoader } from '../../../src/sandbox/contents';
 import { sendFourLetterWord } from '../../../src/zk/admin/fourLetterWords';
 import { parseSrvr } from '../../../src/zk/admin/metrics';
-import { longIt } from '../../tools/longIt';
+import { longIt } from '../../tools/vitest/longIt';
 import { closeAll, connected, path, until } from '../engineSupport';
 import { zkwInProcess } from '../zkwProcess';
 import { startTestSandbox, type TestSandbox } from './sandboxSupport';

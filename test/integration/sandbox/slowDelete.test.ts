@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { HistoryReplayer } from '../../../src/sandbox/history/historyReplayer';
 import { zxidBefore } from '../../../src/sandbox/history/pastChanges';
-import { startKazoo } from '../../tools/kazoo.mjs';
+import { startKazoo } from '../../tools/oracles/kazoo.mjs';
 import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import { startStandalone } from '../../tools/zookeeper/server.mjs';
 import { bytes, closeAll, connected, path } from '../engineSupport';

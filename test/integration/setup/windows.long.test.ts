@@ -9,7 +9,7 @@ import { OPEN_ACL } from '../../../src/domain/znodes/acl';
 import { parseProfiles } from '../../../src/domain/znodes/connection/connectionsSetting';
 import { installZkw, NODE_VARIABLE, needsNodeVariable } from '../../../src/ui/terminal/installZkw';
 import type { ZkClient } from '../../../src/zk/api/client';
-import { ensureWindowsNode } from '../../tools/wine.mjs';
+import { ensureWindowsNode } from '../../tools/windows/wine.mjs';
 import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, path } from '../engineSupport';
 import { zkwInProcess, type Outcome } from '../zkwProcess';

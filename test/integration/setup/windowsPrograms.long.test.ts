@@ -9,8 +9,8 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { parseProfiles } from '../../../src/domain/znodes/connection/connectionsSetting';
 import { installZkw } from '../../../src/ui/terminal/installZkw';
 import type { ZkClient } from '../../../src/zk/api/client';
-import { ensurePowerShell, ensureWindowsJava } from '../../tools/windowsPrograms.mjs';
-import { ensureWindowsNode, toWindowsPath } from '../../tools/wine.mjs';
+import { ensurePowerShell, ensureWindowsJava } from '../../tools/windows/windowsPrograms.mjs';
+import { ensureWindowsNode, toWindowsPath } from '../../tools/windows/wine.mjs';
 import { makeRelease } from '../../tools/zookeeper/apacheScripts.mjs';
 import { serverMode } from '../../tools/zookeeper/fourLetterWord.mjs';
 import { NEWEST_RELEASE } from '../../tools/zookeeper/install.mjs';

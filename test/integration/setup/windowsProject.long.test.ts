@@ -7,9 +7,9 @@ import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { JsonTestResults } from 'vitest/node';
 import { packProject } from '../../../scripts/release/pack.mjs';
-import { SUITES } from '../../tools/suites.mjs';
-import { cloneForWindows } from '../../tools/windowsClone.mjs';
-import { toWindowsPath } from '../../tools/wine.mjs';
+import { SUITES } from '../../tools/runner/suites.mjs';
+import { cloneForWindows } from '../../tools/windows/windowsClone.mjs';
+import { toWindowsPath } from '../../tools/windows/wine.mjs';
 
 /** Finds the unit tests that write files, list folders, start programs or use sockets. */
 const TOUCHES_SYSTEM =

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startKazoo, type Kazoo } from '../../tools/kazoo.mjs';
+import { startKazoo, type Kazoo } from '../../tools/oracles/kazoo.mjs';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';
 import { until } from '../engineSupport';

@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished,
 import { complete } from '../../../src/cli/setup/completion/complete';
 import { resolveEnsemble } from '../../../src/cli/shared/ensemble';
 import type { ZkClient } from '../../../src/zk/api/client';
-import { saveConnections } from '../../tools/savedConnections';
+import { saveConnections } from '../../tools/zkw/savedConnections';
 import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, path } from '../engineSupport';
 import { Terminal } from '../terminal';

@@ -9,7 +9,7 @@ import { ROOT } from '../../../src/domain/znodes/path';
 import { ZkSession } from '../../../src/zk/engine/session';
 import { whoAmI } from '../../../src/zk/engine/sessionOperations';
 import { withDefaults } from '../../../src/zk/engine/settings';
-import { effort } from '../../tools/long';
+import { effort } from '../../tools/vitest/long';
 import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';

@@ -9,7 +9,7 @@ import { afterEach, beforeAll, expect, test } from 'vitest';
 import { Random } from '../../../src/base/random';
 import type { ZPath } from '../../../src/domain/znodes/path';
 import { ZkError } from '../../../src/zk/api/errors';
-import { seedFrom } from '../../tools/long';
+import { seedFrom } from '../../tools/vitest/long';
 import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger';
 import { ROOT } from '../../../src/domain/znodes/path';
 import { ZnodeCache } from '../../../src/zk/cache/znodeCache';
-import { effort } from '../../tools/long';
+import { effort } from '../../tools/vitest/long';
 import { closeAll, newClient } from '../engineSupport';
 import { startFakeServer, type FakeConnection, type FakeRequest } from '../fakeServer';
 

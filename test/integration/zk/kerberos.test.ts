@@ -13,8 +13,8 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } 
 import { parseProfiles } from '../../../src/domain/znodes/connection/connectionsSetting';
 import { installZkw } from '../../../src/ui/terminal/installZkw';
 import type { ClientOptions, KerberosOptions } from '../../../src/zk/api/clientOptions';
-import { PASSWORD, REALM, startKerberos } from '../../tools/kerberos.mjs';
-import { ensureKerberosArchive, ensureKerberosModule } from '../../tools/kerberosModule.mjs';
+import { PASSWORD, REALM, startKerberos } from '../../tools/access/kerberos.mjs';
+import { ensureKerberosArchive, ensureKerberosModule } from '../../tools/access/kerberosModule.mjs';
 import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';
 import { closeAll, connected, errorOf, newClient } from '../engineSupport';

@@ -5,7 +5,7 @@ import { silentLogger } from '../../../src/base/logger';
 import type { ZPath } from '../../../src/domain/znodes/path';
 import type { CacheEntryKind } from '../../../src/zk/cache/cacheEntries';
 import { ZnodeCache } from '../../../src/zk/cache/znodeCache';
-import { effort } from '../../tools/long';
+import { effort } from '../../tools/vitest/long';
 import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';

@@ -21,7 +21,7 @@ import { createNodeClient } from '../../../src/zk/engine/nodeClient';
 import { Sessions } from '../../../src/zk/sessions';
 import { FakeFiles } from '../../fakes/files';
 import { type Answer, ScriptedUser } from '../../fakes/scriptedUser';
-import { longIt } from '../../tools/longIt';
+import { longIt } from '../../tools/vitest/longIt';
 import { startWithSasl } from '../../tools/zookeeper/saslServer';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';

@@ -7,7 +7,7 @@ import { createServer, type AddressInfo, type Server } from 'node:net';
 import tls from 'node:tls';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { readAdminCommand } from '../../../src/zk/admin/adminServer';
-import { onlyIf } from '../../tools/onlyIf';
+import { onlyIf } from '../../tools/vitest/onlyIf';
 import { emptyServer } from '../emptyServer';
 import { makeTlsFiles, type TlsFiles } from '../tlsFiles';
 import { zkw, zkwInProcess } from '../zkwProcess';

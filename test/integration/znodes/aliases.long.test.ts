@@ -17,7 +17,7 @@ import {
   WAIT_LINE,
   WATCH_LINE,
   ZKCLI_CASES,
-} from '../../tools/aliasCases';
+} from '../../tools/zkw/aliasCases';
 import { SERVER_LOGGING } from '../../tools/zookeeper/prepare.mjs';
 import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs';
 import { runZkCli, startZkCli } from '../../tools/zookeeper/zkCli.mjs';

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
-import { startKazoo } from '../../tools/kazoo.mjs';
+import { startKazoo } from '../../tools/oracles/kazoo.mjs';
 import { findPython } from '../../tools/programs/find.mjs';
 import { startStandalone } from '../../tools/zookeeper/server.mjs';
 import { closeAll, connected, path, until } from '../engineSupport';

@@ -12,7 +12,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi 
 import { UndoFiles } from '../../../src/services/znodes/undo/undoFiles';
 import { OpCode } from '../../../src/zk/wire/protocol';
 import { clickHouseTree, solrState, solrTree, type FixtureTree } from '../../fixtures/applications';
-import { effort } from '../../tools/long';
+import { effort } from '../../tools/vitest/long';
 import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';

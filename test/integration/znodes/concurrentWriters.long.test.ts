@@ -16,7 +16,7 @@ import { Random } from '../../../src/base/random';
 import { isWithin, type ZPath } from '../../../src/domain/znodes/path';
 import type { ZkClient } from '../../../src/zk/api/client';
 import { OpCode } from '../../../src/zk/wire/protocol';
-import { seedFrom } from '../../tools/long';
+import { seedFrom } from '../../tools/vitest/long';
 import { fourLetterWord } from '../../tools/zookeeper/fourLetterWord.mjs';
 import { startProxy, type Proxy } from '../../tools/zookeeper/proxy.mjs';
 import { startEnsemble, type ZkServer } from '../../tools/zookeeper/server.mjs';

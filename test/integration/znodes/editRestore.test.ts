@@ -10,7 +10,7 @@ import { planSetAcl, planSetData } from '../../../src/services/znodes/changes/pl
 import { describeUndo } from '../../../src/services/znodes/changes/reviewText';
 import { digestId } from '../../../src/zk/api/digestId';
 import { readPresence } from '../../../src/zk/api/presence';
-import { startKazoo } from '../../tools/kazoo.mjs';
+import { startKazoo } from '../../tools/oracles/kazoo.mjs';
 import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';

@@ -13,7 +13,7 @@ const replace = (name: string, stored: string, search: string, text: string): st
 
 function runProperties(action: 'store' | 'load', texts: readonly string[]): string[] {
   const input = texts.map((text) => `${Buffer.from(text).toString('base64')}\n`).join('');
-  const program = join(__dirname, '../../tools/PropertiesCodec.java');
+  const program = join(__dirname, '../../tools/oracles/PropertiesCodec.java');
   const lines = execFileSync('java', [program, action], { input }).toString().split(/\r?\n/);
   return lines.slice(0, -1).map((line) => Buffer.from(line, 'base64').toString());
 }

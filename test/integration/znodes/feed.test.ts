@@ -7,9 +7,9 @@ import { isFeedMark, type FeedEvent } from '../../../src/services/znodes/feed/fe
 import { describeFeedLine, groupFeedEvents } from '../../../src/services/znodes/feed/feedLines';
 import { digestId } from '../../../src/zk/api/digestId';
 import { ZnodeCache } from '../../../src/zk/cache/znodeCache';
-import { startKazoo, type Kazoo } from '../../tools/kazoo.mjs';
-import { seedFrom } from '../../tools/long';
-import { longIt } from '../../tools/longIt';
+import { startKazoo, type Kazoo } from '../../tools/oracles/kazoo.mjs';
+import { seedFrom } from '../../tools/vitest/long';
+import { longIt } from '../../tools/vitest/longIt';
 import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';

@@ -13,7 +13,7 @@ import { zlibCodecs } from '../../../src/services/znodes/subtree/zlibCodecs';
 
 function runJava(action: string, values: readonly (string | Uint8Array)[]): Buffer[] {
   const input = values.map((value) => `${Buffer.from(value).toString('base64')}\n`).join('');
-  const program = join(__dirname, '../../tools/JavaValues.java');
+  const program = join(__dirname, '../../tools/oracles/JavaValues.java');
   const output = execFileSync('java', [program, action], { input, maxBuffer: 1 << 26 });
   return output
     .toString()

@@ -2,8 +2,8 @@
 
 import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { startKazoo, type Kazoo } from '../../tools/kazoo.mjs';
-import { saveConnections } from '../../tools/savedConnections';
+import { startKazoo, type Kazoo } from '../../tools/oracles/kazoo.mjs';
+import { saveConnections } from '../../tools/zkw/savedConnections';
 import { startStandalone } from '../../tools/zookeeper/server.mjs';
 import type { ZkServer } from '../../tools/zookeeper/zkServer.mjs';
 import { zkwInProcess, zkwInShell, zkwUndo } from '../zkwProcess';

@@ -4,7 +4,7 @@ import type { ZPath } from '../../../src/domain/znodes/path';
 import { readTree } from '../../../src/services/znodes/subtree/readTree';
 import type { ZkClient } from '../../../src/zk/api/client';
 import { RateLimiter } from '../../../src/zk/api/rateLimiter';
-import { startKazoo } from '../../tools/kazoo.mjs';
+import { startKazoo } from '../../tools/oracles/kazoo.mjs';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';
 import { closeAll, connected, path } from '../engineSupport';

@@ -14,7 +14,7 @@ import { saveZnode, type SaveContext } from '../../../src/ui/znodes/documents/sa
 import type { TransactionStep, ZkClient } from '../../../src/zk/api/client';
 import type { Session } from '../../../src/zk/sessions';
 import { ScriptedUser } from '../../fakes/scriptedUser';
-import { effort, seedFrom } from '../../tools/long';
+import { effort, seedFrom } from '../../tools/vitest/long';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, path } from '../engineSupport';

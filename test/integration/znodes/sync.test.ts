@@ -16,7 +16,7 @@ import { liveTree } from '../../../src/services/znodes/subtree/openTree';
 import { openTreeFile } from '../../../src/services/znodes/subtree/treeFile';
 import type { CreateMode, ZkClient } from '../../../src/zk/api/client';
 import { NULL_DATA } from '../../../src/zk/wire/nullData';
-import { effort, seedFrom } from '../../tools/long';
+import { effort, seedFrom } from '../../tools/vitest/long';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, path } from '../engineSupport';

@@ -6,9 +6,9 @@
 
 import { Readable } from 'node:stream';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
-import { type Kazoo, startKazoo } from '../../tools/kazoo.mjs';
-import { effort } from '../../tools/long';
-import { saveConnections } from '../../tools/savedConnections';
+import { type Kazoo, startKazoo } from '../../tools/oracles/kazoo.mjs';
+import { effort } from '../../tools/vitest/long';
+import { saveConnections } from '../../tools/zkw/savedConnections';
 import { emptyServer } from '../emptyServer';
 import { zkwInProcess, zkwInShell } from '../zkwProcess';
 

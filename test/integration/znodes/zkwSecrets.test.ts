@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { COMMANDS } from '../../../src/cli/commandTable';
 import { PROVIDERS, SECRET, secretAddresses, secretName } from '../../fixtures/plantedSecrets';
-import { startKazoo } from '../../tools/kazoo.mjs';
+import { startKazoo } from '../../tools/oracles/kazoo.mjs';
 import { emptyServer } from '../emptyServer';
 import { zkwInProcess as zkw } from '../zkwProcess';
 

@@ -8,7 +8,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } 
 import { COMMANDS } from '../../../src/cli/commandTable';
 import { childPath, ROOT, type ZPath } from '../../../src/domain/znodes/path';
 import type { ZkClient } from '../../../src/zk/api/client';
-import { saveConnections } from '../../tools/savedConnections';
+import { saveConnections } from '../../tools/zkw/savedConnections';
 import { emptyServer } from '../emptyServer';
 import { bytes, connected, path } from '../engineSupport';
 import { nameChange, zkwInProcess } from '../zkwProcess';

@@ -7,7 +7,7 @@ import { OPEN_ACL } from '../../../src/domain/znodes/acl';
 import type { ZkClient } from '../../../src/zk/api/client';
 import { NULL_DATA } from '../../../src/zk/wire/nullData';
 import { bookKeeperTree } from '../../fixtures/applications';
-import { startKazoo, type Kazoo } from '../../tools/kazoo.mjs';
+import { startKazoo, type Kazoo } from '../../tools/oracles/kazoo.mjs';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';
 import { closeAll, connected, path } from '../engineSupport';

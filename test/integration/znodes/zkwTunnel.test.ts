@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { createConnection } from '../../../src/cli/setup/mcp/connections';
-import { saveConnections } from '../../tools/savedConnections';
+import { saveConnections } from '../../tools/zkw/savedConnections';
 import { startProxy, type Proxy } from '../../tools/zookeeper/proxy.mjs';
 import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';

@@ -8,8 +8,8 @@ import { deflateSync, gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { patroniTree, solrState, solrTree, type FixtureTree } from '../../fixtures/applications';
 import { AWKWARD_NAMES } from '../../fixtures/unusualZnodes';
-import { startKazoo, type Kazoo } from '../../tools/kazoo.mjs';
-import { saveConnections } from '../../tools/savedConnections';
+import { startKazoo, type Kazoo } from '../../tools/oracles/kazoo.mjs';
+import { saveConnections } from '../../tools/zkw/savedConnections';
 import { emptyServer } from '../emptyServer';
 import { parseJsonLines, zkwInProcess, zkwUndo } from '../zkwProcess';
 

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { AWKWARD_NAMES } from '../../fixtures/unusualZnodes';
-import { startKazoo, type Kazoo } from '../../tools/kazoo.mjs';
-import { saveConnections } from '../../tools/savedConnections';
+import { startKazoo, type Kazoo } from '../../tools/oracles/kazoo.mjs';
+import { saveConnections } from '../../tools/zkw/savedConnections';
 import { emptyServer } from '../emptyServer';
 import { parseJsonLines, zkwInProcess, zkwInShell } from '../zkwProcess';
 

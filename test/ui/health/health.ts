@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { longIt } from '../../tools/longIt';
+import { longIt } from '../../tools/vitest/longIt';
 import type { ZkEnsemble } from '../../tools/zookeeper/zkEnsemble.mjs';
 import { accessibilityProblems, COLOR_RULES } from '../support/accessibility';
 import { checkLayout, measureFirstScreen } from '../support/layout';

@@ -1,7 +1,12 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { isLong } from '../../tools/long';
-import { longIt } from '../../tools/longIt';
-import { CREDENTIALS, DAY_MS, pastTimes, startPrometheus } from '../../tools/prometheus';
+import {
+  CREDENTIALS,
+  DAY_MS,
+  pastTimes,
+  startPrometheus,
+} from '../../tools/applications/prometheus';
+import { isLong } from '../../tools/vitest/long';
+import { longIt } from '../../tools/vitest/longIt';
 import { accessibilityProblems } from '../support/accessibility';
 import { checkColumnsFit, checkLayout } from '../support/layout';
 import { disconnect, type Scene } from '../support/scene';

@@ -6,7 +6,7 @@ import {
 } from '../../integration/operations/balanceSupport';
 import { type Crowd, startCrowd } from '../../tools/crowd/crowd';
 import { startSsStandIn } from '../../tools/crowd/ssStandIn';
-import { longIt } from '../../tools/longIt';
+import { longIt } from '../../tools/vitest/longIt';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import type { ZkEnsemble } from '../../tools/zookeeper/zkEnsemble.mjs';
 import { expectTruePicture, locateServers } from '../health/picture';

@@ -6,7 +6,7 @@ import { STEADY_SERVERS } from '../../integration/operations/balanceSupport';
 import { startRunCommand } from '../../integration/rolloutSupport';
 import { zkw } from '../../integration/zkwProcess';
 import { startCrowd } from '../../tools/crowd/crowd';
-import { isLong } from '../../tools/long';
+import { isLong } from '../../tools/vitest/long';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import { accessibilityProblems } from '../support/accessibility';
 import { Dialog } from '../support/dialog';

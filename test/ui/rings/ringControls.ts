@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { Kazoo } from '../../tools/kazoo.mjs';
+import type { Kazoo } from '../../tools/oracles/kazoo.mjs';
 import { accessibilityProblems, COLOR_RULES } from '../support/accessibility';
 import { checkColumnsFit, checkLayout, measureFirstScreen } from '../support/layout';
 import { connect, type Scene } from '../support/scene';

@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
-import { startKazoo } from '../../tools/kazoo.mjs';
-import { longIt } from '../../tools/longIt';
+import { startKazoo } from '../../tools/oracles/kazoo.mjs';
+import { longIt } from '../../tools/vitest/longIt';
 import { accessibilityProblems } from '../support/accessibility';
 import type { Scene } from '../support/scene';
 

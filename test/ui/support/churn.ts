@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ZPath } from '../../../src/domain/znodes/path';
 import { bytes, connected, path } from '../../integration/engineSupport';
-import type { Kazoo } from '../../tools/kazoo.mjs';
+import type { Kazoo } from '../../tools/oracles/kazoo.mjs';
 
 /** The children of `/churn` that stay. Each has children of its own. */
 export const FOLDERS = Array.from({ length: 10 }, (_, i) => `p${i}`);

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { isLong } from '../../tools/long';
+import { isLong } from '../../tools/vitest/long';
 import { OTHER_THEMES } from './themes';
 import type { Workbench } from './workbench';
 

@@ -1,6 +1,6 @@
 import type { Locator } from 'playwright-core';
 import { TestRunner } from 'vitest';
-import { startKazoo, type Kazoo } from '../../tools/kazoo.mjs';
+import { startKazoo, type Kazoo } from '../../tools/oracles/kazoo.mjs';
 import { startStandalone } from '../../tools/zookeeper/server.mjs';
 import type { ZkServer } from '../../tools/zookeeper/zkServer.mjs';
 import { openWorkbench, type OpenOptions } from './openWorkbench';

@@ -1,4 +1,4 @@
-import { effort } from '../../tools/long';
+import { effort } from '../../tools/vitest/long';
 
 /**
  * Built-in themes that exist in both tested VS Code versions, with the workbench's CSS class and

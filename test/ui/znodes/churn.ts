@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it, onTestFailed, onTestFinished } from 'vitest';
-import type { Kazoo } from '../../tools/kazoo.mjs';
-import { effort, isLong } from '../../tools/long';
-import { longIt } from '../../tools/longIt';
+import type { Kazoo } from '../../tools/oracles/kazoo.mjs';
+import { effort, isLong } from '../../tools/vitest/long';
+import { longIt } from '../../tools/vitest/longIt';
 import type { Proxy } from '../../tools/zookeeper/proxy.mjs';
 import { createChurnData, FOLDERS, repeat, startChurn } from '../support/churn';
 import type { Pane } from '../support/pane';

@@ -1,5 +1,5 @@
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { longIt } from '../../tools/longIt';
+import { longIt } from '../../tools/vitest/longIt';
 import { runBuildTask } from '../support/buildTask';
 import { connect, type Scene } from '../support/scene';
 import type { Workbench } from '../support/workbench';

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { startKazoo, type Kazoo } from '../../tools/kazoo.mjs';
+import { startKazoo, type Kazoo } from '../../tools/oracles/kazoo.mjs';
 import { startProxy, type Proxy } from '../../tools/zookeeper/proxy.mjs';
 import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs';
 import { connect, disconnectAll, local, type Scene } from '../support/scene';

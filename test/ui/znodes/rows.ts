@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { Kazoo } from '../../tools/kazoo.mjs';
+import type { Kazoo } from '../../tools/oracles/kazoo.mjs';
 import { TOOLTIPS, type Pane } from '../support/pane';
 import { connect, disconnect, type Scene } from '../support/scene';
 import { normalizeText } from '../support/text';

@@ -1,8 +1,8 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import type { Kazoo } from '../../tools/kazoo.mjs';
-import { longIt } from '../../tools/longIt';
+import type { Kazoo } from '../../tools/oracles/kazoo.mjs';
+import { longIt } from '../../tools/vitest/longIt';
 import { accessibilityProblems } from '../support/accessibility';
 import { Dialog } from '../support/dialog';
 import { checkLayout, layoutProblems, measureFirstScreen } from '../support/layout';

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import type { Kazoo } from '../../tools/kazoo.mjs';
+import type { Kazoo } from '../../tools/oracles/kazoo.mjs';
 import { connect, disconnect, type Scene } from '../support/scene';
 import type { Workbench } from '../support/workbench';
 

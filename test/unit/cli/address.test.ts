@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { parseCommandLine } from '../../../src/cli/parser';
 import { parseRegistryArgument } from '../../../src/cli/rings/sources';
 import { resolveEnsemble } from '../../../src/cli/shared/ensemble';
-import { saveConnections } from '../../tools/savedConnections';
+import { saveConnections } from '../../tools/zkw/savedConnections';
 
 beforeEach(() =>
   saveConnections([

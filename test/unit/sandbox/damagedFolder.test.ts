@@ -5,8 +5,8 @@ import { Random } from '../../../src/base/random';
 import { FolderProblems } from '../../../src/sandbox/history/findings';
 import type { Player } from '../../../src/sandbox/history/player';
 import { Recording } from '../../../src/sandbox/history/recording';
-import { DATA_FOLDERS, unpackDataFolder, observeTree } from '../../tools/dataFolders';
-import { effort } from '../../tools/long';
+import { DATA_FOLDERS, unpackDataFolder, observeTree } from '../../tools/recordings/dataFolders';
+import { effort } from '../../tools/vitest/long';
 
 const TIMES = effort(10, 3_400);
 const SEED = Number(process.env['ZKW_SEED'] ?? 1);

@@ -9,7 +9,7 @@ import {
   readExpectedState,
   unpackDataFolder,
   observeTree,
-} from '../../tools/dataFolders';
+} from '../../tools/recordings/dataFolders';
 
 describe.each(DATA_FOLDERS)('data folder %s', (name) => {
   const folder = unpackDataFolder(name);

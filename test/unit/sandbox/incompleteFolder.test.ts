@@ -5,7 +5,11 @@ import { formatTime } from '../../../src/domain/common/time';
 import { ROOT } from '../../../src/domain/znodes/path';
 import { HistoryReplayer } from '../../../src/sandbox/history/historyReplayer';
 import { describeHistoryScope } from '../../../src/ui/znodes/history/historyScope';
-import { readExpectedState, unpackDataFolder, observeTree } from '../../tools/dataFolders';
+import {
+  readExpectedState,
+  unpackDataFolder,
+  observeTree,
+} from '../../tools/recordings/dataFolders';
 
 let files: string;
 let warnings: string[];

@@ -7,9 +7,9 @@ import { ROOT } from '../../../src/domain/znodes/path';
 import { readEpochs } from '../../../src/sandbox/history/epochs';
 import { listDataFiles } from '../../../src/sandbox/history/files';
 import { HistoryReplayer } from '../../../src/sandbox/history/historyReplayer';
-import { moveLogs, unpackDataFolder } from '../../tools/dataFolders';
-import { judgeHistory, judgeStates, type LedgerEntry } from '../../tools/ledger';
-import { effort } from '../../tools/long';
+import { judgeHistory, judgeStates, type LedgerEntry } from '../../tools/oracles/ledger';
+import { moveLogs, unpackDataFolder } from '../../tools/recordings/dataFolders';
+import { effort } from '../../tools/vitest/long';
 
 let servers: [string, string, string];
 let ledger: LedgerEntry[];

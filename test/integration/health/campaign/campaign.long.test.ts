@@ -11,7 +11,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { afterAll, describe, test, vi } from 'vitest';
 import { runCheck } from '../../../../src/services/health/check/runCheck';
 import { seededRandom } from '../../../simulation/random';
-import { seedFrom } from '../../../tools/long';
+import { seedFrom } from '../../../tools/vitest/long';
 import type { ConfigLines } from '../../../tools/zookeeper/config.mjs';
 import { keepBusy, openSessions, watch } from '../incidents/scene';
 import { type Fault, type FaultName, FAULTS, KINDS, MILD, PASSING, ROUTINE, SLOW } from './faults';

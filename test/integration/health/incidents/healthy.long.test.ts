@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, test } from 'vitest';
 import type { Report } from '../../../../src/domain/findings/finding';
 import { runCheck } from '../../../../src/services/health/check/runCheck';
-import { alarmsOf } from '../../../tools/recordedIncidents';
+import { alarmsOf } from '../../../tools/recordings/recordedIncidents';
 import { until } from '../../engineSupport';
 import { type Checked, Lab } from '../campaign/lab';
 import { keepBusy, openSessions, PRODUCTION, startServers, watch } from './scene';

@@ -3,7 +3,7 @@ import type { ReportJson } from '../../../../src/domain/findings/reportText';
 import { runCheck } from '../../../../src/services/health/check/runCheck';
 import { RateLimiter } from '../../../../src/zk/api/rateLimiter';
 import { createNodeClient } from '../../../../src/zk/engine/nodeClient';
-import { alarmsOf } from '../../../tools/recordedIncidents';
+import { alarmsOf } from '../../../tools/recordings/recordedIncidents';
 import { startStandalone } from '../../../tools/zookeeper/server.mjs';
 import { bytes, path, until } from '../../engineSupport';
 import { zkw } from '../../zkwProcess';

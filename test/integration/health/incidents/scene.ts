@@ -6,7 +6,7 @@ import { LiveCheck } from '../../../../src/services/health/check/liveCheck';
 import { EnsembleSampler } from '../../../../src/services/health/monitor/sampler';
 import type { ZkClient } from '../../../../src/zk/api/client';
 import { createNodeClient } from '../../../../src/zk/engine/nodeClient';
-import { recordIncident } from '../../../tools/recordedIncidents';
+import { recordIncident } from '../../../tools/recordings/recordedIncidents';
 import type { ServerOptions } from '../../../tools/zookeeper/prepare.mjs';
 import { startEnsemble } from '../../../tools/zookeeper/server.mjs';
 import { bytes, path, until } from '../../engineSupport';

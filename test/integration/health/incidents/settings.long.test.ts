@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { runCheck } from '../../../../src/services/health/check/runCheck';
-import { alarmsOf } from '../../../tools/recordedIncidents';
+import { alarmsOf } from '../../../tools/recordings/recordedIncidents';
 import { planFor } from '../../../unit/domain/health/rules/plan/live';
 import { reconfigure, until } from '../../engineSupport';
 import { openSessions, startServers, watch } from './scene';

@@ -9,7 +9,7 @@ import * as preview from '../../../../src/services/operations/rollout/preview';
 import * as rollout from '../../../../src/services/operations/rollout/rollout';
 import { reportingClient } from '../../../fakes/reportingClient';
 import { zkwInProcess } from '../../../integration/zkwProcess';
-import { saveConnections } from '../../../tools/savedConnections';
+import { saveConnections } from '../../../tools/zkw/savedConnections';
 
 afterEach(() => void vi.restoreAllMocks());
 

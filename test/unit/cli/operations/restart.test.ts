@@ -13,7 +13,7 @@ import * as methods from '../../../../src/services/operations/rollout/restartMet
 import * as rollout from '../../../../src/services/operations/rollout/rollout';
 import { reportingClient } from '../../../fakes/reportingClient';
 import { zkwInProcess } from '../../../integration/zkwProcess';
-import { saveConnections } from '../../../tools/savedConnections';
+import { saveConnections } from '../../../tools/zkw/savedConnections';
 import {
   answered,
   electing,

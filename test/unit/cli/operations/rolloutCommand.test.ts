@@ -7,7 +7,7 @@ import { resolveEnsemble } from '../../../../src/cli/shared/ensemble';
 import * as preview from '../../../../src/services/operations/rollout/preview';
 import * as rollout from '../../../../src/services/operations/rollout/rollout';
 import { reportingClient } from '../../../fakes/reportingClient';
-import { saveConnections } from '../../../tools/savedConnections';
+import { saveConnections } from '../../../tools/zkw/savedConnections';
 
 it.each<[object, Partial<RolloutValues>, RegExp]>([
   [{ readOnly: true }, { on: 'zk2', confirm: 'prod' }, /prod is read-only/],

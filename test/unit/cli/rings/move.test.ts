@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it, vi } from 'vitest';
 import { printMovement } from '../../../../src/cli/rings/move';
 import { readPools } from '../../../../src/domain/rings/proxies/readPools';
 import { describeMove } from '../../../../src/ui/rings/moveText';
-import { isLong } from '../../../tools/long';
+import { isLong } from '../../../tools/vitest/long';
 import { place, servers } from '../../domain/rings/placement/place';
 
 const folder = mkdtempSync(join(tmpdir(), 'zkw-move-'));

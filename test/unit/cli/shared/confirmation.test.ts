@@ -11,7 +11,7 @@ import {
 import { resolveEnsemble } from '../../../../src/cli/shared/ensemble';
 import * as prompt from '../../../../src/cli/shared/prompt';
 import { reportingClient } from '../../../fakes/reportingClient';
-import { saveConnections } from '../../../tools/savedConnections';
+import { saveConnections } from '../../../tools/zkw/savedConnections';
 
 const resolveTarget = async (
   name: string,

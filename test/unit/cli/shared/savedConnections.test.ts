@@ -4,7 +4,7 @@ import {
   findSavedConnection,
   listConnectionNames,
 } from '../../../../src/cli/shared/savedConnections';
-import { saveConnections } from '../../../tools/savedConnections';
+import { saveConnections } from '../../../tools/zkw/savedConnections';
 
 const PROD = { connectString: 'zk1.test:2181,zk2.test:2181/app', production: true };
 

@@ -24,7 +24,7 @@ import {
   type CannedChange,
 } from '../../../fakes/cannedPipeline';
 import { reportingClient } from '../../../fakes/reportingClient';
-import { saveConnections } from '../../../tools/savedConnections';
+import { saveConnections } from '../../../tools/zkw/savedConnections';
 
 const refused = [{ path, why: 'changed' as const }];
 const hazards = [cannedHazard('Harm.')];

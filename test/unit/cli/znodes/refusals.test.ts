@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { bytes, path } from '../../../integration/engineSupport';
 import { zkwInProcess } from '../../../integration/zkwProcess';
-import { saveConnections } from '../../../tools/savedConnections';
+import { saveConnections } from '../../../tools/zkw/savedConnections';
 import { useSandbox } from '../../services/znodes/changes/sandbox';
 
 const race = useSandbox();

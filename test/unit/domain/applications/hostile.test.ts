@@ -7,8 +7,8 @@ import {
   sqlName,
   sqlString,
 } from '../../../../src/domain/applications/common/commands';
-import { sampleCases } from '../../../tools/long';
-import { ON_POSIX } from '../../../tools/posix';
+import { sampleCases } from '../../../tools/vitest/long';
+import { ON_POSIX } from '../../../tools/vitest/posix';
 import { hadoopTree, hbaseTree } from './hadoopTrees';
 import { copyTree, loadTree } from './incidents';
 import type { MemoryTree } from './memoryTree';

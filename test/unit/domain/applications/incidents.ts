@@ -2,7 +2,7 @@ import { readFileSync, rmSync } from 'node:fs';
 import { FolderProblems } from '../../../../src/sandbox/history/findings';
 import { Recording } from '../../../../src/sandbox/history/recording';
 import { buildStat } from '../../../../src/sandbox/server/znode';
-import { unpackDataFolder } from '../../../tools/dataFolders';
+import { unpackDataFolder } from '../../../tools/recordings/dataFolders';
 import { MemoryTree } from './memoryTree';
 
 export const RECORDINGS = [

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { FolderProblems } from '../../../../src/sandbox/history/findings';
 import { Recording } from '../../../../src/sandbox/history/recording';
 import type { FixtureTree } from '../../../fixtures/applications';
-import { unpackDataFolder } from '../../../tools/dataFolders';
+import { unpackDataFolder } from '../../../tools/recordings/dataFolders';
 import { check, remove, restore, set, summarize } from './scenario';
 
 /** The tree that a real application left at a zxid, moved below another root. */

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { shellQuote } from '../../../../src/domain/common/shellQuote';
-import { ON_POSIX } from '../../../tools/posix';
+import { ON_POSIX } from '../../../tools/vitest/posix';
 
 it('passes any text through a real shell as one unchanged argument', ON_POSIX, () => {
   const unit = fc.constantFrom(...'q1 \n\t\'"\\$`*?~#!;&|(){}[],=-/节'.split(''));

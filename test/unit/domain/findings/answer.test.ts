@@ -11,7 +11,7 @@ import type {
 } from '../../../../src/domain/health/monitoring/ensembleSample';
 import { checkFolders } from '../../../../src/domain/health/rules/folderRules';
 import { checkServers } from '../../../../src/domain/health/rules/serverRules';
-import { loadIncident } from '../../../tools/recordedIncidents';
+import { loadIncident } from '../../../tools/recordings/recordedIncidents';
 import { electing, notAsked } from '../health/monitoring/samples';
 import {
   check,

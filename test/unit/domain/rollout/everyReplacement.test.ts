@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { nextStep } from '../../../../src/domain/rollout/nextStep';
 import type { RolloutGoal, RolloutState, RolloutStep } from '../../../../src/domain/rollout/state';
-import { effort } from '../../../tools/long';
+import { effort } from '../../../tools/vitest/long';
 import {
   change,
   type Ensemble,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { nextStep } from '../../../../src/domain/rollout/nextStep';
 import type { RolloutGoal, RolloutStep } from '../../../../src/domain/rollout/state';
-import { isLong } from '../../../tools/long';
+import { isLong } from '../../../tools/vitest/long';
 import {
   change,
   countVoters,

@@ -8,7 +8,7 @@ import { EMPTY_WHAT_IF, type WhatIf } from '../../../../src/domain/rings/placeme
 import { computeRing } from '../../../../src/ui/rings/compute';
 import { INITIAL_MEMBERSHIP_STATE, toListedMembers } from '../../../../src/ui/rings/memberWatcher';
 import { buildSnapshot } from '../../../../src/ui/rings/snapshot';
-import { longIt } from '../../../tools/longIt';
+import { longIt } from '../../../tools/vitest/longIt';
 import { ok, servers } from '../../domain/rings/placement/place';
 
 interface Ring {

@@ -22,8 +22,8 @@ import type { RingKeyList, RingSnapshot } from '../../../../src/protocol/ring';
 import { computeRing, type RingInput, type RingResult } from '../../../../src/ui/rings/compute';
 import { computeKeyTrace } from '../../../../src/ui/rings/keyTrace';
 import { toListedMembers } from '../../../../src/ui/rings/memberWatcher';
-import { sampleCases } from '../../../tools/long';
-import { longIt } from '../../../tools/longIt';
+import { sampleCases } from '../../../tools/vitest/long';
+import { longIt } from '../../../tools/vitest/longIt';
 import { ok, servers } from '../../domain/rings/placement/place';
 
 /** So large that the rounding of coordinates doesn't matter. */

@@ -5,7 +5,7 @@ import { readLog, type LogEntry } from '../../../../src/sandbox/history/logFile'
 import { NotableEvents } from '../../../../src/sandbox/history/notableEvents';
 import type { LoggedChange } from '../../../../src/sandbox/history/transaction';
 import { OpCode } from '../../../../src/zk/wire/protocol';
-import { unpackDataFolder } from '../../../tools/dataFolders';
+import { unpackDataFolder } from '../../../tools/recordings/dataFolders';
 
 it.each([
   ['padded with zeros', (all: Buffer, end: number) => Buffer.from(all).fill(0, end)],

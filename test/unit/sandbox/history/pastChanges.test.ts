@@ -11,7 +11,11 @@ import {
 } from '../../../../src/sandbox/history/pastChanges';
 import { SubtreeDeletions } from '../../../../src/sandbox/history/subtreeDeletions';
 import { buildChangeRows } from '../../../../src/ui/znodes/history/historyRows';
-import { DATA_FOLDERS, readExpectedState, unpackDataFolder } from '../../../tools/dataFolders';
+import {
+  DATA_FOLDERS,
+  readExpectedState,
+  unpackDataFolder,
+} from '../../../tools/recordings/dataFolders';
 
 describe.each(DATA_FOLDERS)('past changes in %s', (name) => {
   const folder = unpackDataFolder(name);

@@ -25,7 +25,7 @@ import { ZkError } from '../../../../src/zk/api/errors';
 import { RateLimiter } from '../../../../src/zk/api/rateLimiter';
 import { closeAll, connected } from '../../../integration/engineSupport';
 import { startTestSandbox } from '../../../integration/sandbox/sandboxSupport';
-import { isLong } from '../../../tools/long';
+import { isLong } from '../../../tools/vitest/long';
 import { MemoryTree } from '../../domain/applications/memoryTree';
 import { observeThree } from '../../domain/health/rules/observations';
 import {

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { checkWorkspacePath, type PathStatus } from '../../../../src/services/files/workspacePath';
-import { ON_POSIX } from '../../../tools/posix';
+import { ON_POSIX } from '../../../tools/vitest/posix';
 
 const run = promisify(execFile);
 

@@ -5,7 +5,7 @@ import { readdirSync } from 'node:fs';
 import { afterAll, expect, it, vi } from 'vitest';
 import { readCommittedText } from '../../../../src/ui/rings/folder';
 import { HOSTILE_REPOSITORY } from '../../../fixtures/hostileRepository';
-import { ON_POSIX } from '../../../tools/posix';
+import { ON_POSIX } from '../../../tools/vitest/posix';
 import { useTemporaryFolder } from '../../services/znodes/subtree/savedTrees';
 
 // Test files share a module cache, which must not keep the stand-in.

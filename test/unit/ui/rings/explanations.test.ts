@@ -21,7 +21,7 @@ import { EMPTY_WHAT_IF, type WhatIf } from '../../../../src/domain/rings/placeme
 import { computeRing, type RingResult } from '../../../../src/ui/rings/compute';
 import { computeKeyTrace } from '../../../../src/ui/rings/keyTrace';
 import { toListedMembers } from '../../../../src/ui/rings/memberWatcher';
-import { effort, seedFrom } from '../../../tools/long';
+import { effort, seedFrom } from '../../../tools/vitest/long';
 import { ok, place } from '../../domain/rings/placement/place';
 
 const RUNS = { numRuns: effort(2, 60), seed: seedFrom('ZKW_SEED') };

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { installZkw, type ZkwInstallation } from '../../../../src/ui/terminal/installZkw';
-import { ON_POSIX } from '../../../tools/posix';
+import { ON_POSIX } from '../../../tools/vitest/posix';
 
 const NONE = { connections: [], overridden: [] };
 /** Stands in for cli.js: prints what it receives, and exits with 3. */

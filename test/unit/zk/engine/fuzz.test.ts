@@ -11,7 +11,7 @@ import { NO_SESSION } from '../../../../src/zk/engine/handshake';
 import { Request } from '../../../../src/zk/engine/request';
 import { settle } from '../../../../src/zk/engine/session';
 import { Watches } from '../../../../src/zk/engine/watches';
-import { effort } from '../../../tools/long';
+import { effort } from '../../../tools/vitest/long';
 import { body, frame, replyHeader, type Sample, samples } from './traffic';
 
 /** The number of corrupted streams to try. */

@@ -10,7 +10,7 @@ import * as znodes from '../../../../src/zk/engine/operations';
 import { whoAmI } from '../../../../src/zk/engine/sessionOperations';
 
 /**
- * Reply bodies recorded from a 3.8.0 server by `test/tools/recordTraffic.ts`, keyed by operation.
+ * Reply bodies recorded from a 3.8.0 server by `test/tools/recordings/recordTraffic.ts`, keyed by operation.
  */
 const recorded = JSON.parse(
   readFileSync(new URL('../../../fixtures/zookeeperReplies.json', import.meta.url), 'utf8'),

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { openAskpass } from '../../../../src/zk/transport/askpass';
-import { ON_POSIX } from '../../../tools/posix';
+import { ON_POSIX } from '../../../tools/vitest/posix';
 
 it('relays an answer over a socket in its folder, and stores it nowhere', ON_POSIX, async () => {
   const folder = await mkdtemp(join(tmpdir(), 'zkw-'));

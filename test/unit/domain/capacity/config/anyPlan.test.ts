@@ -7,7 +7,7 @@ import { lintZooCfg } from '../../../../../src/domain/capacity/config/lint/lint'
 import { computeFileChanges } from '../../../../../src/domain/capacity/config/merge/merge';
 import { evaluatePlanInput } from '../../../../../src/domain/capacity/report/plan';
 import { isProblems } from '../../../../../src/domain/common/problem';
-import { effort } from '../../../../tools/long';
+import { effort } from '../../../../tools/vitest/long';
 import { anyCharacter } from '../../../anyCharacter';
 import { sample, SAMPLES } from '../plan/planSupport';
 import { findFile, generateFiles } from './configSupport';

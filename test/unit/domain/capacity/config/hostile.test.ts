@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { MAX_CFG_LENGTH } from '../../../../../src/domain/capacity/config/common/zooCfgParse';
 import { lintZooCfg } from '../../../../../src/domain/capacity/config/lint/lint';
 import { merge } from '../../../../../src/domain/capacity/config/merge/merge';
-import { cpuMs } from '../../../../tools/cpuTime';
-import { effort } from '../../../../tools/long';
+import { cpuMs } from '../../../../tools/vitest/cpuTime';
+import { effort } from '../../../../tools/vitest/long';
 import { findFile, generateFiles, evaluateSample } from './configSupport';
 
 /** Test file length. The long test run uses the maximum supported length. */

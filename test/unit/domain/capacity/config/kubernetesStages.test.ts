@@ -5,7 +5,7 @@ import type { ConfigTarget } from '../../../../../src/domain/capacity/config/com
 import { noteText } from '../../../../../src/domain/capacity/config/common/writeResult';
 import { configChanges } from '../../../../../src/domain/capacity/config/configChanges';
 import { isProblems } from '../../../../../src/domain/common/problem';
-import { isPosix } from '../../../../tools/posix';
+import { isPosix } from '../../../../tools/vitest/posix';
 import { evaluateSample } from './configSupport';
 
 const OPTIONS = {

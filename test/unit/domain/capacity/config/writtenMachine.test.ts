@@ -13,7 +13,7 @@ import { SIZE_INPUTS, sizesOf } from '../../../../../src/domain/capacity/report/
 import type { EvaluatedPlan } from '../../../../../src/domain/capacity/report/plan';
 import { GIB } from '../../../../../src/domain/common/numbers';
 import { isProblems } from '../../../../../src/domain/common/problem';
-import { effort } from '../../../../tools/long';
+import { effort } from '../../../../tools/vitest/long';
 import { anyPlan, type Draft, evaluateDraft, multiply } from '../plan/drafts';
 import { evaluateOrThrow, inputOf } from '../plan/planSupport';
 import { generate } from './configSupport';

@@ -9,7 +9,7 @@ import {
 import { readPlan } from '../../../../../src/domain/capacity/plan/document';
 import { evaluatePlanInput } from '../../../../../src/domain/capacity/report/plan';
 import { WHITELIST } from '../../../../../src/services/health/monitor/refusal';
-import { ON_POSIX } from '../../../../tools/posix';
+import { ON_POSIX } from '../../../../tools/vitest/posix';
 import { solved } from '../ensemble/ensembleSupport';
 import { findFile, generateFiles, mergedText, evaluateSample } from './configSupport';
 

@@ -7,7 +7,7 @@ import {
   simulateCommits,
 } from '../../../../simulation/quorumSimulation';
 import { seededRandom } from '../../../../simulation/random';
-import { effort } from '../../../../tools/long';
+import { effort } from '../../../../tools/vitest/long';
 import { lognormal, quantileOf, solved } from './ensembleSupport';
 
 const LOGS = [

@@ -6,7 +6,7 @@ import { evaluate } from '../../../../../src/domain/capacity/plan/evaluate';
 import type { EvaluatedPlan } from '../../../../../src/domain/capacity/report/plan';
 import type { NumberField } from '../../../../../src/domain/common/fields/fields';
 import { isProblems } from '../../../../../src/domain/common/problem';
-import { effort } from '../../../../tools/long';
+import { effort } from '../../../../tools/vitest/long';
 import { findFile, generateFiles } from '../config/configSupport';
 import { evaluateOrThrow, inputOf } from './planSupport';
 

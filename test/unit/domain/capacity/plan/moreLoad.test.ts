@@ -6,7 +6,7 @@ import { PROFILES } from '../../../../../src/domain/capacity/load/profiles/profi
 import { evaluate } from '../../../../../src/domain/capacity/plan/evaluate';
 import type { NumberField } from '../../../../../src/domain/common/fields/fields';
 import { isProblems } from '../../../../../src/domain/common/problem';
-import { effort } from '../../../../tools/long';
+import { effort } from '../../../../tools/vitest/long';
 import { inputOf, SAMPLES } from './planSupport';
 
 type Answers = Record<string, number>;

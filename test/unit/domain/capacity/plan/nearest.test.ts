@@ -14,7 +14,7 @@ import {
 } from '../../../../../src/domain/capacity/report/nearestText';
 import { GIB } from '../../../../../src/domain/common/numbers';
 import { isProblems } from '../../../../../src/domain/common/problem';
-import { effort } from '../../../../tools/long';
+import { effort } from '../../../../tools/vitest/long';
 import { anyPlanDocument } from './anyDocument';
 import { inputOf, sampleText, testedPlan } from './planSupport';
 

@@ -22,7 +22,7 @@ import {
   walkRing,
 } from '../../../../simulation/placer';
 import { seededRandom } from '../../../../simulation/random';
-import { effort, seedFrom } from '../../../../tools/long';
+import { effort, seedFrom } from '../../../../tools/vitest/long';
 import { inputOf, planned, SAMPLES, valueOf } from '../plan/planSupport';
 import { describeWorkload, type Measured, measurePool } from './placedPool';
 

@@ -8,7 +8,7 @@ import {
 } from '../../../../../src/domain/capacity/pool/sizing';
 import { EVEN } from '../../../../../src/domain/capacity/pool/spread';
 import { isProblems } from '../../../../../src/domain/common/problem';
-import { effort } from '../../../../tools/long';
+import { effort } from '../../../../tools/vitest/long';
 import { ONE_COPY, ringSpread } from './poolSupport';
 
 const share = (min: number, max: number) => fc.double({ min, max, noNaN: true });

@@ -9,7 +9,7 @@ import { lruHitRatio } from '../../../../simulation/lruCache';
 import { simulateQueue } from '../../../../simulation/queue';
 import { seededRandom } from '../../../../simulation/random';
 import { studentT } from '../../../../simulation/studentT';
-import { effort } from '../../../../tools/long';
+import { effort } from '../../../../tools/vitest/long';
 
 const holds = ({ low, high }: Estimate, exact: number): boolean => low <= exact && exact <= high;
 function expectInside(estimate: Estimate, exact: number): void {

@@ -15,7 +15,7 @@ import { assessLimits } from '../../../../../src/domain/health/limits/assessLimi
 import { findPeakLoad } from '../../../../../src/domain/health/limits/peakLoad';
 import type { ServerObservations } from '../../../../../src/domain/health/monitoring/observations';
 import { checkPlan } from '../../../../../src/domain/health/rules/planRules';
-import { alarmsOf } from '../../../../tools/recordedIncidents';
+import { alarmsOf } from '../../../../tools/recordings/recordedIncidents';
 import { MemoryTree } from '../../applications/memoryTree';
 import { findFile, generate, generateFiles, mergedText } from '../../capacity/config/configSupport';
 import { evaluateOrThrow, inputOf } from '../../capacity/plan/planSupport';

@@ -10,7 +10,7 @@ import {
 } from '../../../../simulation/growthShapes';
 import { generateHistory } from '../../../../simulation/histories';
 import { seededRandom } from '../../../../simulation/random';
-import { effort } from '../../../../tools/long';
+import { effort } from '../../../../tools/vitest/long';
 
 const NOW = Date.UTC(2026, 5, 1);
 

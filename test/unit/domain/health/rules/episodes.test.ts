@@ -8,7 +8,7 @@ import {
 import { verdictOf } from '../../../../../src/domain/findings/report';
 import { formatSummary } from '../../../../../src/domain/findings/reportText';
 import { checkServers } from '../../../../../src/domain/health/rules/serverRules';
-import { effort } from '../../../../tools/long';
+import { effort } from '../../../../tools/vitest/long';
 import { electing, failingWith } from '../monitoring/samples';
 import { type Change, check, failed, observe, ZXID } from './claims/ensembles';
 import { findingsOf, observeThree } from './observations';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { memberAt } from '../../../../../src/domain/health/monitoring/ensembleSample';
 import { checkServers } from '../../../../../src/domain/health/rules/serverRules';
-import { alarmsOf, loadIncident } from '../../../../tools/recordedIncidents';
+import { alarmsOf, loadIncident } from '../../../../tools/recordings/recordedIncidents';
 
 /** Replays a recording, and returns every error and warning that any of its samples causes. */
 function replay(name: string): string[] {

@@ -14,7 +14,7 @@ import type {
 import { checkServers } from '../../../../../src/domain/health/rules/serverRules';
 import { skipTreeRules } from '../../../../../src/domain/health/rules/treeRules';
 import { OPEN_ACL } from '../../../../../src/domain/znodes/acl';
-import { alarmsOf } from '../../../../tools/recordedIncidents';
+import { alarmsOf } from '../../../../tools/recordings/recordedIncidents';
 import { electing, notAsked, unreachable } from '../monitoring/samples';
 import { detailsWith, findingsOf, observeThree, reasonsOf, type Script } from './observations';
 

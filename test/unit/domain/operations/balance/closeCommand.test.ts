@@ -7,7 +7,7 @@ import {
   buildCloseCommand,
   parsePrefix,
 } from '../../../../../src/domain/operations/balance/closeCommand';
-import { ON_POSIX } from '../../../../tools/posix';
+import { ON_POSIX } from '../../../../tools/vitest/posix';
 
 const SERVER = { host: '10.0.0.1', port: 2181 };
 

@@ -13,7 +13,7 @@ import { findNeedlessMovement } from '../../../../../src/domain/rings/placement/
 import { presets } from '../../../../../src/domain/rings/placement/presets';
 import type { Server } from '../../../../../src/domain/rings/placement/types';
 import { applyWhatIf, tryWhatIf } from '../../../../../src/domain/rings/placement/whatIf';
-import { effort } from '../../../../tools/long';
+import { effort } from '../../../../tools/vitest/long';
 import { child, inputOf } from '../discovery/children';
 import { addresses, ok, place } from './place';
 

@@ -5,7 +5,7 @@ import { computeMovement } from '../../../../../src/domain/rings/placement/movem
 import type { Placement } from '../../../../../src/domain/rings/placement/placement';
 import type { Options, Server } from '../../../../../src/domain/rings/placement/types';
 import { usablePresets } from '../../../../../src/domain/rings/presetChoice';
-import { effort } from '../../../../tools/long';
+import { effort } from '../../../../tools/vitest/long';
 import { bytesOf } from './fixtures';
 import { ok, place } from './place';
 

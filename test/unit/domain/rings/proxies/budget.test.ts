@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readPools } from '../../../../../src/domain/rings/proxies/readPools';
-import { cpuMs } from '../../../../tools/cpuTime';
+import { cpuMs } from '../../../../tools/vitest/cpuTime';
 
 /**
  * Each case takes a fraction of this limit. Without a budget, or in quadratic time, it would take

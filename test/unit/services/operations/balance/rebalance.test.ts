@@ -9,7 +9,7 @@ import {
   rebalance,
   type RebalanceOptions,
 } from '../../../../../src/services/operations/balance/rebalance';
-import { effort } from '../../../../tools/long';
+import { effort } from '../../../../tools/vitest/long';
 import { answered, electing, unreachable } from '../../../domain/health/monitoring/samples';
 import { SimulatedEnsemble } from './simulatedEnsemble';
 

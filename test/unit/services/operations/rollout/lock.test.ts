@@ -11,7 +11,7 @@ import { identifyEnsemble } from '../../../../../src/services/znodes/identity/re
 import { RateLimiter } from '../../../../../src/zk/api/rateLimiter';
 import { createNodeClient } from '../../../../../src/zk/engine/nodeClient';
 import { startTestSandbox } from '../../../../integration/sandbox/sandboxSupport';
-import { longIt } from '../../../../tools/longIt';
+import { longIt } from '../../../../tools/vitest/longIt';
 
 const EMPTY = new Uint8Array();
 const LOST = 'This rollout lost its lock, so another one may be acting on the ensemble.';

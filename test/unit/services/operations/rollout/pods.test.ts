@@ -10,7 +10,7 @@ import {
   findPodGroup,
   type PodSlot,
 } from '../../../../../src/services/operations/rollout/podEnsemble';
-import { ON_POSIX } from '../../../../tools/posix';
+import { ON_POSIX } from '../../../../tools/vitest/posix';
 
 const PODS = 'zk-0.zk-headless:2181,zk-observer-0.zk-headless:2181';
 const GATEWAY = { '*': 'kubernetes://lab/shop' };

@@ -11,7 +11,7 @@ import { runRollout } from '../../../../../src/services/operations/rollout/rollo
 import { ZkError } from '../../../../../src/zk/api/errors';
 import { createNodeClient } from '../../../../../src/zk/engine/nodeClient';
 import { startTestSandbox } from '../../../../integration/sandbox/sandboxSupport';
-import { longIt } from '../../../../tools/longIt';
+import { longIt } from '../../../../tools/vitest/longIt';
 import { decideRestart } from '../../../domain/operations/rollout/decideRestart';
 
 type Act = (id: number) => Promise<unknown>;

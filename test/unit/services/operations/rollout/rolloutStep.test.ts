@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { ON_POSIX } from '../../../../tools/posix';
+import { ON_POSIX } from '../../../../tools/vitest/posix';
 
 const FIRST = 'server.1=0.0.0.0:1:2:participant;3\n';
 const FOURTH = 'server.4=[::1]:1:2|b:1:2:observer\n';

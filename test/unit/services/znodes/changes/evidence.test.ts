@@ -23,7 +23,7 @@ import {
   type FixtureTree,
 } from '../../../../fixtures/applications';
 import { bytes, path } from '../../../../integration/engineSupport';
-import { effort } from '../../../../tools/long';
+import { effort } from '../../../../tools/vitest/long';
 import { hbaseValues } from '../../../domain/applications/hadoopTrees';
 import { kafkaValues } from '../../../domain/applications/recordedKafka';
 import { without } from '../../../domain/applications/scenario';

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { baseName, parentPath, ROOT, type ZPath } from '../../../../../src/domain/znodes/path';
 import type { ZnodeStat } from '../../../../../src/domain/znodes/stat';
 import { KnownZnodes } from '../../../../../src/services/znodes/feed/knownZnodes';
-import { effort } from '../../../../tools/long';
+import { effort } from '../../../../tools/vitest/long';
 
 const PATHS = ['/a', '/a/x', '/a/lock-0000000001', '/b'] as ZPath[];
 const anyWrite = record({ path: constantFrom(...PATHS), deletes: boolean() });

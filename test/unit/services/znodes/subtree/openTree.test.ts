@@ -5,8 +5,8 @@ import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { writeFileAtomically } from '../../../../../src/services/files/privateFile';
 import { openTree } from '../../../../../src/services/znodes/subtree/openTree';
-import { isLong } from '../../../../tools/long';
-import { ON_POSIX } from '../../../../tools/posix';
+import { isLong } from '../../../../tools/vitest/long';
+import { ON_POSIX } from '../../../../tools/vitest/posix';
 import { readSaved, stream, useTemporaryFolder } from './savedTrees';
 
 const { at, write } = useTemporaryFolder();

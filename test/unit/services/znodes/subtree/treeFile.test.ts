@@ -9,7 +9,7 @@ import { parsePath, ROOT } from '../../../../../src/domain/znodes/path';
 import type { TreeZnode } from '../../../../../src/services/znodes/subtree/difference';
 import { formatTree, openTreeFile } from '../../../../../src/services/znodes/subtree/treeFile';
 import { NULL_DATA } from '../../../../../src/zk/wire/nullData';
-import { effort } from '../../../../tools/long';
+import { effort } from '../../../../tools/vitest/long';
 import { anyCharacter } from '../../../anyCharacter';
 import { ANN, bytes, stream, summarize, znode } from './savedTrees';
 

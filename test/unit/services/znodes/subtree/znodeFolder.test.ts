@@ -11,8 +11,8 @@ import type { TreeZnode } from '../../../../../src/services/znodes/subtree/diffe
 import { openTree } from '../../../../../src/services/znodes/subtree/openTree';
 import { writeFolder } from '../../../../../src/services/znodes/subtree/znodeFolder';
 import { NULL_DATA } from '../../../../../src/zk/wire/nullData';
-import { effort } from '../../../../tools/long';
-import { isPosix, ON_POSIX } from '../../../../tools/posix';
+import { effort } from '../../../../tools/vitest/long';
+import { isPosix, ON_POSIX } from '../../../../tools/vitest/posix';
 import { anyCharacter } from '../../../anyCharacter';
 import { ANN, OPEN, readSaved, stream, summarize, useTemporaryFolder, znode } from './savedTrees';
 

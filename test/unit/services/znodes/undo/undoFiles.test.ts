@@ -14,7 +14,7 @@ import {
   UndoFiles,
   type UndoFilesOptions,
 } from '../../../../../src/services/znodes/undo/undoFiles';
-import { ON_POSIX } from '../../../../tools/posix';
+import { ON_POSIX } from '../../../../tools/vitest/posix';
 
 const path = (text: string): ZPath => text as ZPath;
 const HOUR_MS = 3_600_000;

@@ -23,7 +23,7 @@ import {
   startOrder,
 } from '../../../../../src/ui/capacity/plan/local/startLocal';
 import { type Answer, ScriptedUser } from '../../../../fakes/scriptedUser';
-import { ON_POSIX } from '../../../../tools/posix';
+import { ON_POSIX } from '../../../../tools/vitest/posix';
 
 const MEMBER = `
 dataDir=./data

@@ -11,7 +11,7 @@ import {
   looksLikeZooCfg,
 } from '../../../../../../src/domain/capacity/config/lint/lint';
 import { isOneDevice } from '../../../../../../src/ui/capacity/config/devices';
-import { ON_POSIX } from '../../../../../tools/posix';
+import { ON_POSIX } from '../../../../../tools/vitest/posix';
 import { findFile, generateFiles, evaluateSample } from '../configSupport';
 import { applyQuickFix } from './applyFix';
 

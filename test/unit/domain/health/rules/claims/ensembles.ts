@@ -9,7 +9,7 @@ import type {
   SelfReport,
 } from '../../../../../../src/domain/health/monitoring/selfReport';
 import { checkServers } from '../../../../../../src/domain/health/rules/serverRules';
-import { alarmsOf } from '../../../../../tools/recordedIncidents';
+import { alarmsOf } from '../../../../../tools/recordings/recordedIncidents';
 import { answered, listOf, unreachable, type Values } from '../../monitoring/samples';
 
 /** How a server differs from a healthy one in the sample with this index. */

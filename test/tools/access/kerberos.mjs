@@ -6,8 +6,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startGuarded } from './zookeeper/guardedProcess.mjs';
-import { freePorts, listens } from './zookeeper/ports.mjs';
+import { startGuarded } from '../zookeeper/guardedProcess.mjs';
+import { freePorts, listens } from '../zookeeper/ports.mjs';
 
 export const REALM = 'ZKW.TEST';
 /** The password of every test user. */

@@ -10,8 +10,8 @@ import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { which } from './programs/find.mjs';
-import { freePorts, listens } from './zookeeper/ports.mjs';
+import { which } from '../programs/find.mjs';
+import { freePorts, listens } from '../zookeeper/ports.mjs';
 
 const run = promisify(execFile);
 

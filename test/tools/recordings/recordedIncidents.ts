@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { Report } from '../../src/domain/findings/finding';
-import type { ServerObservations } from '../../src/domain/health/monitoring/observations';
+import type { Report } from '../../../src/domain/findings/finding';
+import type { ServerObservations } from '../../../src/domain/health/monitoring/observations';
 
 const fileOf = (name: string): string =>
-  join(import.meta.dirname, '../fixtures/incidents', `${name}.json.gz`);
+  join(import.meta.dirname, '../../fixtures/incidents', `${name}.json.gz`);
 
 /** Saves observations for the unit tests to replay, if `ZKW_RECORD` is set. */
 export function recordIncident(name: string, observations: ServerObservations): void {

@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * Runs test/host inside VS Code: `node test/tools/run-host.mjs [newest|oldest] [part of a file
+ * Runs test/host inside VS Code: `node test/tools/runner/run-host.mjs [newest|oldest] [part of a file
  * name]…`. Set `ZKW_HOST_REPORT` to write the result to a JSON file.
  * By default it uses `vscode-host`, which needs only npm and Chromium. Set `VSCODE_EXECUTABLE_PATH`
  * to use a desktop VS Code, or `ZKW_VSCODE_DOWNLOAD=1` to have `@vscode/test-electron` download
@@ -12,15 +12,15 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { runTests } from '@vscode/test-electron';
-import { CLEAN_WINDOW, PLAIN_EDITORS } from './vscode/settings.mjs';
-import { HOSTS, hostName } from './vscode/versions.mjs';
-import { makeWorkspace } from './vscode/workspace.mjs';
+import { CLEAN_WINDOW, PLAIN_EDITORS } from '../vscode/settings.mjs';
+import { HOSTS, hostName } from '../vscode/versions.mjs';
+import { makeWorkspace } from '../vscode/workspace.mjs';
 
-const project = fileURLToPath(new URL('../../', import.meta.url));
+const project = fileURLToPath(new URL('../../../', import.meta.url));
 
 /**
  * @typedef {object} HostRun
- * @property {import('./vscode/versions.mjs').HostName} [version]
+ * @property {import('../vscode/versions.mjs').HostName} [version]
  * @property {readonly string[]} [files] regular expressions that select test files by name
  * @property {boolean} [untrusted] opens the workspace in Restricted Mode
  * @property {Readonly<Record<string, string>>} [env] extra variables for the extension host
@@ -89,7 +89,7 @@ async function readReport(path, failure) {
 }
 
 /**
- * @param {import('./vscode/versions.mjs').HostName} name
+ * @param {import('../vscode/versions.mjs').HostName} name
  * @returns {{ vscodeExecutablePath: string } | { version: string }}
  */
 function program(name) {
@@ -99,7 +99,7 @@ function program(name) {
     return { version: name === 'newest' ? 'stable' : HOSTS[name].version };
   }
 
-  return { vscodeExecutablePath: fileURLToPath(new URL('vscode-host', import.meta.url)) };
+  return { vscodeExecutablePath: fileURLToPath(new URL('../vscode/vscode-host', import.meta.url)) };
 }
 
 /** @param {string} folder */

@@ -5,11 +5,11 @@ import { spawn } from 'node:child_process';
 import { appendFileSync, closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { provide } from './programs/provide.mjs';
+import { provide } from '../programs/provide.mjs';
 import { printProgress, trackProgress } from './progress.mjs';
 import { broken, PROJECT } from './suites.mjs';
 
-/** @typedef {import('./programs/provide.mjs').Missing} Missing */
+/** @typedef {import('../programs/provide.mjs').Missing} Missing */
 /** @typedef {import('./suites.mjs').Result} Result */
 /** @typedef {{ name: string, suite: import('./suites.mjs').Suite, filters: readonly string[] }} Run */
 /** @typedef {{ name: string, result: Result, missing: Missing, seconds: number }} Outcome */

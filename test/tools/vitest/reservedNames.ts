@@ -1,6 +1,6 @@
 import dns from 'node:dns/promises';
 import { syncBuiltinESMExports } from 'node:module';
-import { errorWithCode } from '../../src/base/assert';
+import { errorWithCode } from '../../../src/base/assert';
 
 // Names such as `zk1.test` never resolve (RFC 6761), but some resolvers take seconds to say so.
 const RESERVED = /\.(?:test|invalid|example)\.?$/i;

@@ -4,7 +4,7 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { cached } from './cache.mjs';
+import { cached } from '../cache.mjs';
 
 /** Installs PowerShell 7 unless it is there, and returns the path of `pwsh.exe`. */
 export const ensurePowerShell = async () =>

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { vi } from 'vitest';
-import { startGuarded } from './zookeeper/guardedProcess.mjs';
-import { freePorts } from './zookeeper/ports.mjs';
+import { startGuarded } from '../zookeeper/guardedProcess.mjs';
+import { freePorts } from '../zookeeper/ports.mjs';
 
 export const DAY_MS = 86_400_000;
 export const CREDENTIALS = 'ann:secret';

@@ -1,8 +1,8 @@
 // @ts-check
-// `node test/tools/run-electron.mjs SCRIPT ARGS…` runs a script on Electron instead of Node.js.
+// `node test/tools/runner/run-electron.mjs SCRIPT ARGS…` runs a script on Electron instead of Node.js.
 
 import { spawnSync } from 'node:child_process';
-import { ensureElectron } from './electron.mjs';
+import { ensureElectron } from '../electron.mjs';
 
 const { status, error } = spawnSync(await ensureElectron(), process.argv.slice(2), {
   stdio: 'inherit',

@@ -5,12 +5,12 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { run } from '../../scripts/release/run.mjs';
-import { cached } from './cache.mjs';
-import { PROJECT } from './suites.mjs';
+import { run } from '../../../scripts/release/run.mjs';
+import { cached } from '../cache.mjs';
+import { PROJECT } from '../runner/suites.mjs';
 import { ensureWindowsNode, runInWine, toWindowsPath } from './wine.mjs';
 
-const KEEP_ALIVE = join(PROJECT, 'test/tools/wineKeepAlive.cjs');
+const KEEP_ALIVE = join(PROJECT, 'test/tools/windows/wineKeepAlive.cjs');
 
 /** Copies the project, with its Windows modules, to a folder whose name has Chinese and a space. */
 export async function cloneForWindows() {

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import * as ast from 'typescript/ast';
 import { API, type Checker, type Type, TypeFlags } from 'typescript/sync';
 
-const ROOT = join(import.meta.dirname, '../..');
+const ROOT = join(import.meta.dirname, '../../..');
 
 /** Maps a name, such as the field `.findings[].rule`, to its possible values. */
 type Table = Map<string, Set<string>>;

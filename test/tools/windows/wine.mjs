@@ -7,7 +7,7 @@ import { mkdtemp, open, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { cached } from './cache.mjs';
+import { cached } from '../cache.mjs';
 import { installForWindows } from './windowsPrograms.mjs';
 
 const run = promisify(execFile);

@@ -1,14 +1,14 @@
 // @ts-check
 
 import { fileURLToPath } from 'node:url';
-import { findPython } from './programs/find.mjs';
-import { JsonLines } from './zookeeper/jsonLines.mjs';
-import { bytes, statOf } from './zookeeper/kazooData.mjs';
+import { findPython } from '../programs/find.mjs';
+import { JsonLines } from '../zookeeper/jsonLines.mjs';
+import { bytes, statOf } from '../zookeeper/kazooData.mjs';
 
-/** @typedef {import('./zookeeper/kazooData.mjs').AclEntry} AclEntry */
-/** @typedef {import('./zookeeper/kazooData.mjs').AclSpec} AclSpec */
-/** @typedef {import('./zookeeper/kazooData.mjs').CreateOptions} CreateOptions */
-/** @typedef {import('./zookeeper/kazooData.mjs').Stat} Stat */
+/** @typedef {import('../zookeeper/kazooData.mjs').AclEntry} AclEntry */
+/** @typedef {import('../zookeeper/kazooData.mjs').AclSpec} AclSpec */
+/** @typedef {import('../zookeeper/kazooData.mjs').CreateOptions} CreateOptions */
+/** @typedef {import('../zookeeper/kazooData.mjs').Stat} Stat */
 
 /**
  * @typedef {object} KazooOptions

@@ -9,14 +9,14 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import type { AclEntry } from '../../src/domain/znodes/acl';
-import { formatSessionId, formatZxid } from '../../src/domain/znodes/format';
-import type { ZnodeStat } from '../../src/domain/znodes/stat';
-import { TreeTransaction } from '../../src/sandbox/server/transaction';
-import type { DataTree } from '../../src/sandbox/server/tree';
-import { buildStat } from '../../src/sandbox/server/znode';
-import { NULL_DATA } from '../../src/zk/wire/nullData';
-import type { Kazoo } from './kazoo.mjs';
+import type { AclEntry } from '../../../src/domain/znodes/acl';
+import { formatSessionId, formatZxid } from '../../../src/domain/znodes/format';
+import type { ZnodeStat } from '../../../src/domain/znodes/stat';
+import { TreeTransaction } from '../../../src/sandbox/server/transaction';
+import type { DataTree } from '../../../src/sandbox/server/tree';
+import { buildStat } from '../../../src/sandbox/server/znode';
+import { NULL_DATA } from '../../../src/zk/wire/nullData';
+import type { Kazoo } from '../oracles/kazoo.mjs';
 
 /** ACL permission letters in bit order. */
 const LETTERS = 'rwcda';
@@ -30,7 +30,7 @@ const TAR_BLOCK = 512;
 export const DATA_FOLDERS = ['plain-3.8', 'snappy-3.9', 'torn-3.9'] as const;
 
 const fixture = (name: string): string =>
-  join(import.meta.dirname, '../fixtures/dataFolders', name);
+  join(import.meta.dirname, '../../fixtures/dataFolders', name);
 
 /** Extracts a fixture into a temporary folder, which the caller must remove. */
 export function unpackDataFolder(name: string): string {

@@ -2,17 +2,17 @@
  * Writes `test/fixtures/zookeeperReplies.json`: a real server's reply to each operation, for
  * the codec's tests. Run it when an operation is added:
  *
- *   npx esbuild test/tools/recordTraffic.ts --bundle --platform=node --outfile=dist/record.cjs
+ *   npx esbuild test/tools/recordings/recordTraffic.ts --bundle --platform=node --outfile=dist/record.cjs
  *   node dist/record.cjs
  */
 
 import { writeFile } from 'node:fs/promises';
 import { connect, createServer, type AddressInfo } from 'node:net';
-import { OPEN_ACL } from '../../src/domain/znodes/acl';
-import type { ZPath } from '../../src/domain/znodes/path';
-import { createNodeClient } from '../../src/zk/engine/nodeClient';
-import { FrameReader } from '../../src/zk/wire/frames';
-import { startStandalone } from './zookeeper/server.mjs';
+import { OPEN_ACL } from '../../../src/domain/znodes/acl';
+import type { ZPath } from '../../../src/domain/znodes/path';
+import { createNodeClient } from '../../../src/zk/engine/nodeClient';
+import { FrameReader } from '../../../src/zk/wire/frames';
+import { startStandalone } from '../zookeeper/server.mjs';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 const path = (text: string): ZPath => text as ZPath;

@@ -1,6 +1,6 @@
 // @ts-check
 
-import { describeInstall } from './programs/provide.mjs';
+import { describeInstall } from '../programs/provide.mjs';
 
 /** @typedef {import('./lanes.mjs').Outcome} Outcome */
 

@@ -7,11 +7,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { launcherCommand } from '../../scripts/release/run.mjs';
+import { launcherCommand } from '../../../scripts/release/run.mjs';
+import { listNeeds } from '../programs/needs.mjs';
 import { countHostTests } from './countHostTests.mjs';
-import { listNeeds } from './programs/needs.mjs';
 
-export const PROJECT = fileURLToPath(new URL('../..', import.meta.url));
+export const PROJECT = fileURLToPath(new URL('../../..', import.meta.url));
 export const REPORTS = join(PROJECT, 'test/output/reports');
 
 /** The tags of the UI tests. Features share windows, so they are selected by tag and not by file. */
@@ -62,7 +62,7 @@ export const UI_FEATURES = [
  * @property {string[][]} unmet the missing programs of each test that couldn't run
  * @property {Failure[]} failures
  */
-/** @typedef {import('./programs/programs.mjs').ProgramName} ProgramName */
+/** @typedef {import('../programs/programs.mjs').ProgramName} ProgramName */
 /** @typedef {{ program: string, args: string[], shell?: boolean, env?: Record<string, string> }} Command */
 
 /**
@@ -218,7 +218,7 @@ function vitest(name, includes = () => true, shared = []) {
   const project = name.replace(/-electron$/, '');
   const program = join(PROJECT, 'node_modules/vitest/vitest.mjs');
   const args = [program, 'run', '--config', 'test/vitest.config.mjs', '--project', project];
-  const jsonReporter = join(PROJECT, 'test/tools/jsonReporter.mjs');
+  const jsonReporter = join(PROJECT, 'test/tools/runner/jsonReporter.mjs');
   const reporters = [
     '--reporter=verbose',
     `--reporter=${jsonReporter}`,
@@ -257,7 +257,7 @@ function electron(project) {
       const { program, args } = suite.command(files.length > 0 ? files : filters);
       return {
         program,
-        args: [join(PROJECT, 'test/tools/run-electron.mjs'), ...args],
+        args: [join(PROJECT, 'test/tools/runner/run-electron.mjs'), ...args],
         env: { ZKW_LONG: '1' },
       };
     },
@@ -323,7 +323,7 @@ function host(name, version) {
     command: (filters) => ({
       program: process.execPath,
       args: [
-        join(PROJECT, 'test/tools/run-host.mjs'),
+        join(PROJECT, 'test/tools/runner/run-host.mjs'),
         version,
         ...files(filters).map((file) => `^${basename(file, '.ts')}$`),
       ],

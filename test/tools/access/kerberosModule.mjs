@@ -8,8 +8,8 @@ import { execFile } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { cached } from './cache.mjs';
-import { installModules } from './vscode/npm.mjs';
+import { cached } from '../cache.mjs';
+import { installModules } from '../vscode/npm.mjs';
 
 const run = promisify(execFile);
 

@@ -9,15 +9,15 @@ import { once } from 'node:events';
 import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
-import { ensureModules } from './ensureModules.mjs';
-import { guard } from './guard.mjs';
+import { ensureModules } from '../ensureModules.mjs';
+import { guard } from '../guard.mjs';
+import { provide } from '../programs/provide.mjs';
+import { supervise } from '../supervise.mjs';
 import { runSuites } from './lanes.mjs';
 import { listRuns, LONG_PARTS } from './longParts.mjs';
-import { provide } from './programs/provide.mjs';
 import { startProgress, trackProgress } from './progress.mjs';
 import { PROJECT, QUICK, REPORTS, SUITES, UI_FEATURES } from './suites.mjs';
 import { summarize } from './summary.mjs';
-import { supervise } from './supervise.mjs';
 
 /** @param {string} message */
 function refuse(message) {
