@@ -1,5 +1,6 @@
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Locator } from 'playwright-core';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { ZPath } from '../../src/domain/znodes/path';
 import { createNodeClient } from '../../src/zk/engine/nodeClient';
@@ -13,6 +14,7 @@ import type { Workbench } from './support/workbench';
 const HEAVY = /Start Local Ensemble|Load Test/;
 /** A longer chain of questions goes in circles, as in a dialog that needs a file. */
 const MAX_ANSWERS = 4;
+const ROW_REFRESHED = 'That row was being refreshed';
 
 /**
  * Runs in a page. Presses a button that is not in `pressed`, or else unfolds a section, and returns
@@ -167,6 +169,23 @@ describe('the window of npm start', { tags: 'sample', timeout: 1_200_000 }, () =
     await workbench.closeEditors();
   }
 
+  /** A press that meets a refresh of its row asks the user to try again, so only then does this. */
+  async function pressRowButton(row: Locator, button: string, opensPage: boolean): Promise<void> {
+    const { page, notifications } = workbench;
+    const opened = page.locator('iframe.webview:visible, .quick-input-widget:visible');
+    const refusal = page.locator('.notification-list-item', { hasText: ROW_REFRESHED });
+    await workbench.inlineAction(row, button);
+    await (opensPage ? opened.or(refusal).first().waitFor() : look());
+    if ((await refusal.count()) === 0) return;
+
+    await notifications.clear();
+    await page.evaluate(
+      `shownErrors = shownErrors.filter((it) => !it.includes('${ROW_REFRESHED}'))`,
+    );
+    await workbench.inlineAction(row, button);
+    if (opensPage) await opened.first().waitFor();
+  }
+
   /** Presses the visible page's buttons that are not in `pressed` yet, and adds them to it. */
   async function pressPageButtons(pressed: string[]): Promise<void> {
     const { tab } = await look();
@@ -308,13 +327,9 @@ describe('the window of npm start', { tags: 'sample', timeout: 1_200_000 }, () =
         if (button === undefined) break;
         pressed.push(button);
         onRows.push(button);
-        await workbench.inlineAction(row, button);
         const opensPage = button.startsWith('Show');
+        await pressRowButton(row, button, opensPage);
         if (opensPage) {
-          await workbench.page
-            .locator('iframe.webview:visible, .quick-input-widget:visible')
-            .first()
-            .waitFor();
           await check(button);
           await workbench.webview().locator('h1').waitFor();
         }
