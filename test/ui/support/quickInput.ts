@@ -7,6 +7,8 @@ import { setInputValue, exactly, normalizeText } from './text';
 
 /** The end of the text in a quick input that waits, in English and in Chinese. */
 const WAITING = /Press Escape to stop\.$|按 Esc.*停止。$/;
+/** A question with several actions doesn't say that Enter confirms. */
+export const LOW_RISK_HINT = /^(Enter confirms\. )?Escape cancels/;
 
 /** The subset of the DOM used here. This project is compiled without DOM types. */
 interface RowElement {
@@ -33,9 +35,9 @@ export class QuickInput {
       .filter({ visible: true });
   }
 
-  /** Waits for a low-risk question, which Enter confirms. Returns its rows, then its title. */
+  /** Waits for a low-risk question, which Enter answers. Returns its rows, then its title. */
   async question(): Promise<string> {
-    await this.widget.getByPlaceholder('Enter confirms').waitFor();
+    await this.widget.getByPlaceholder(LOW_RISK_HINT).waitFor();
     const rows = await this.options();
     const title = await this.widget.locator('.quick-input-title').innerText();
     return normalizeText([...rows, title].join(' '));
@@ -45,7 +47,7 @@ export class QuickInput {
   async confirm(): Promise<string> {
     const text = await this.question();
     await this.page.keyboard.press('Enter');
-    await this.widget.getByPlaceholder('Enter confirms').waitFor({ state: 'hidden' });
+    await this.widget.getByPlaceholder(LOW_RISK_HINT).waitFor({ state: 'hidden' });
     return text;
   }
 

@@ -41,6 +41,7 @@ export const drafts = (connection: 'Local' | 'Prod', scene: () => Scene) =>
     }
 
     async function pressEnterAtQuestion(): Promise<void> {
+      await expect.poll(() => workbench.quickInput.placeholder()).toBe('Escape cancels.');
       expect(await workbench.quickInput.confirm()).toMatch(/^Keep as Draft.*wants to save/);
     }
 

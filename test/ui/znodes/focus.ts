@@ -5,6 +5,7 @@ import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { isLong } from '../../tools/vitest/long';
 import { longIt } from '../../tools/vitest/longIt';
 import type { Proxy } from '../../tools/zookeeper/proxy.mjs';
+import { LOW_RISK_HINT } from '../support/quickInput';
 import { connect, disconnect, disconnectAll, type Scene } from '../support/scene';
 import { findPage, TYPING_PLACES, type TypingPlace } from '../support/typingPlaces';
 import { until } from '../support/until';
@@ -15,7 +16,7 @@ interface HeldCommand {
   /** Starts the command on the test's folder, and holds the server's replies before its last step. */
   readonly start: () => Promise<unknown>;
   /** A part of the quick input's placeholder once the reply has come. */
-  readonly placeholder?: string;
+  readonly placeholder?: string | RegExp;
   /**
    * Without a quick input, the notification that shows that the command has gone as far as it may.
    */
@@ -76,7 +77,8 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
 
     /** Opening the notification center would take the focus, so this listens like a screen reader. */
     const announced = () => workbench.page.evaluate<string>('window.announced');
-    const byPlaceholder = (text: string) => workbench.quickInput.widget.getByPlaceholder(text);
+    const byPlaceholder = (text: string | RegExp) =>
+      workbench.quickInput.widget.getByPlaceholder(text);
     const status = (text: string) => () => workbench.statusItem(text);
     const inEditor = (hasText: string) => () =>
       workbench.page.locator('.view-line', { hasText }).first();
@@ -172,7 +174,7 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
       await button.click();
     };
 
-    const CONFIRM = { placeholder: 'Enter confirms' };
+    const CONFIRM = { placeholder: LOW_RISK_HINT };
     const REVIEW = { placeholder: 'Enter shows the details', result: dialog };
 
     const commands: HeldCommand[] = [

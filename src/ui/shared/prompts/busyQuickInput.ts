@@ -12,7 +12,7 @@ export type QuickPickRow<T> = vscode.QuickPickItem & { value: T };
 export interface QuickInputQuestion<T> {
   /** Replaces the title that the quick input had while it waited. */
   readonly title?: string | undefined;
-  /** Says what Enter does. */
+  /** Says what Enter or Escape does. */
   readonly hint: string;
   /** The first row is the active one, which screen readers announce. An input box shows only that one. */
   readonly rows: readonly [PickItem<T>, ...PickItem<T>[]];

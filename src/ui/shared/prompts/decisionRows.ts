@@ -42,7 +42,9 @@ export function layOutDecision<T>(decision: Decision<T>): QuickInputQuestion<Cho
 
   return {
     title: isQuestion ? title : message,
-    hint: l10n.t('Enter confirms. Escape cancels.'),
+    // The first of several actions may decline, as *Keep as Draft* does.
+    hint:
+      others.length === 0 ? l10n.t('Enter confirms. Escape cancels.') : l10n.t('Escape cancels.'),
     rows: [
       { ...text, value: first },
       ...others.map((action) => ({ label: action.label, value: action })),
