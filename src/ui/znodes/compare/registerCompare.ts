@@ -11,7 +11,7 @@ import { hasHexEditor, setDocumentLanguage } from '../../shared/host/editors';
 import { showOrOffer } from '../../shared/host/focus';
 import type { Services } from '../../shared/services';
 import { parseSnapshotUri, parseZnodeUri, snapshotUri } from '../../shared/znodes/uri';
-import { getActiveEarlierValue, requireZnode, SnapshotFileSystem } from './snapshots';
+import { requireZnode, SnapshotFileSystem } from './snapshots';
 
 const HEX_EDITOR = 'hexEditor.hexedit';
 const LANGUAGE_SAMPLE_LENGTH = 64 * 1024;
@@ -27,10 +27,6 @@ export function registerCompare(services: Services): Disposable {
   const findHexEditor = () => void setContext(ContextKeys.hasHexEditor, hasHexEditor());
   findHexEditor();
   store.add(vscode.extensions.onDidChange(findHexEditor));
-  const findEarlierValue = () =>
-    void setContext(ContextKeys.isEarlierValueDiff, getActiveEarlierValue() !== undefined);
-  store.add(vscode.window.tabGroups.onDidChangeTabs(findEarlierValue));
-  store.add(vscode.window.tabGroups.onDidChangeTabGroups(findEarlierValue));
   const comparisons = store.add(
     lazy(async () => new (await import('./commands')).Comparisons(services)),
   );

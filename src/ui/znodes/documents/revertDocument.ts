@@ -27,7 +27,10 @@ export async function revertDocument(uri: vscode.Uri): Promise<void> {
     }
   };
 
-  if (!isActive() && mayTakeFocus()) await window.showTextDocument(uri);
+  // With several groups, the active text editor may be in another window than the focused one, where
+  // the command would discard a file's changes. Showing the document opens it in the focused window.
+  const needsShowing = isActive() ? window.tabGroups.all.length > 1 : mayTakeFocus();
+  if (needsShowing) await window.showTextDocument(uri, { preserveFocus: !mayTakeFocus() });
   if (isActive()) return revert();
   if (!document) return;
 
