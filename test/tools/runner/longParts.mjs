@@ -38,6 +38,7 @@ const PARTS = {
   versions: { 'integration-3.9': /./, 'host-newest': /./ },
   electron: { 'unit-electron': /./, 'integration-electron': /./ },
   clicks: { ui: /clicks|sample/ },
+  'real-keys': { ui: /real-keys/ },
   'editor-rollouts': { ui: /rollout/ },
   editor: { ui: /./ },
 };

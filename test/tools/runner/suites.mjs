@@ -37,6 +37,7 @@ export const UI_FEATURES = [
   'package',
   'plan',
   'production',
+  'real-keys',
   'report',
   'restored',
   'ring',

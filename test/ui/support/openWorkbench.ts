@@ -45,6 +45,8 @@ export interface OpenOptions {
   readonly vsix?: string;
   /** Starts VS Code in another way than for tests. */
   readonly start?: typeof startWorkbench;
+  /** Opens another browser than the headless one. */
+  readonly openWindow?: typeof openWindow;
   /** Extra environment variables for the extension host. */
   readonly env?: Readonly<Record<string, string>>;
   /** Runs in each frame before its own scripts. */
@@ -95,7 +97,7 @@ export async function openWorkbench(options: OpenOptions = {}): Promise<Workbenc
     });
     cleanups.push(server.stop);
     await registerRowByPath();
-    const { page, close: closeWindow } = await openWindow({
+    const { page, close: closeWindow } = await (options.openWindow ?? openWindow)({
       painted: options.painted ?? true,
       viewport: options.viewport ?? { width: 1280, height: 800 },
       deviceScaleFactor: options.deviceScaleFactor ?? 1,

@@ -59,6 +59,15 @@ export class Workbench {
     await (icon ?? this.page.locator('.part.statusbar')).waitFor({ timeout: 60_000 });
   }
 
+  /** Moves the active editor into a floating window, and returns that window. */
+  async floatEditor(): Promise<Workbench> {
+    const opened = this.page.context().waitForEvent('page');
+    await this.run('View: Move Editor into New Window');
+    const page = await opened;
+    await page.locator('.tab.active').waitFor();
+    return new Workbench({ ...this.parts, page, close: () => page.close() });
+  }
+
   async run(commandTitle: string): Promise<void> {
     await runCommand(this.page, commandTitle);
   }
