@@ -367,7 +367,7 @@ export const ringControls = (scene: () => Scene) =>
       await page().locator('summary', { hasText: 'Try weight 100' }).press('Enter');
       await page()
         .getByText(
-          'With weight 100 on every server, the busiest server would go from 1.16× to 1.04× its fair share. 73%',
+          'With weight 100 on every server, no server would get more than 1.04× its fair share, down from 1.16×. 73%',
         )
         .waitFor();
       await enter('#preview-fix');
