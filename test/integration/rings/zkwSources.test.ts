@@ -85,6 +85,12 @@ it.each([
   expect((await ring('shares', ...znode(given))).stderr).toContain(paths);
 });
 
+it('names the tenant that overloads a shard', async () => {
+  const ids = ['acme!1', 'acme!2', 'acme!3', 'acme!4', 'other!1'];
+  const { stdout } = await ring('shares', ...znode('/solr/collections/products'), ...ids);
+  expect(stdout).toContain('IDs that start with “acme!” make up 80%, all on shard');
+});
+
 it('states the condition of a hypothetical ring, until the user chooses', async () => {
   const args = ['shares', ...znode('/services/inventory')];
   expect((await ring(...args)).stderr).toContain('Hypothetical: Choose your clients’ algorithm');

@@ -40,6 +40,15 @@ export function compositeIdHash(bytes: Uint8Array, length: number): number {
   return hash >>> 0;
 }
 
+const SEPARATOR = '!'.charCodeAt(0);
+
+/** Lists the prefixes that route an ID: `app!` and `app!acme!` for `app!acme!42`, and none for `42`. */
+export function listIdPrefixes(id: Uint8Array): Uint8Array[] {
+  const firstEnd = id.indexOf(SEPARATOR) + 1;
+  const secondEnd = id.indexOf(SEPARATOR, firstEnd) + 1;
+  return [firstEnd, secondEnd].filter((end) => end > 0).map((end) => id.subarray(0, end));
+}
+
 const maskOf = (bits: number): number => (bits === 0 ? 0 : -1 << (32 - bits));
 
 /** Splits an id into at most three parts. Trailing separators do not add a part. */
