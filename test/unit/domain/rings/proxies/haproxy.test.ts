@@ -157,6 +157,22 @@ frontend none
   });
 
   it.each([
+    ['uri', ':443 ssl crt a', true],
+    ['uri path-only', ':443 ssl crt a', false],
+    ['uri', ':80', false],
+  ])(
+    'warns about a rewritten Host only if it is hashed: balance %s, bind %s',
+    (balance, bind, warns) => {
+      const text = backend(
+        `balance ${balance}; http-request set-header Host a${SERVERS}; frontend f; bind ${bind}`,
+      );
+      expect(
+        String(readWarnings(text, 'haproxy.cfg')).includes('set-header can change a key'),
+      ).toBe(warns);
+    },
+  );
+
+  it.each([
     ['', false],
     ['default-server check', true],
     ['option redispatch', true],
