@@ -4,7 +4,7 @@ import { Ajv } from 'ajv';
 import { format } from 'oxfmt';
 import { describe, expect, it } from 'vitest';
 import { joinWithSpaces } from '../../src/base/l10n';
-import { usablePresets } from '../../src/domain/rings/presetChoice';
+import { presets } from '../../src/domain/rings/placement/presets';
 import { RING_FIELD } from '../../src/domain/rings/ringFields';
 import { connectionField } from '../../src/domain/znodes/connection/connectionEntry';
 import { RULE_FIELD } from '../../src/domain/znodes/values/rules';
@@ -27,13 +27,13 @@ const textOf = async (schema: object): Promise<string> =>
  * unknown presets.
  */
 function ringSchema(): object {
-  const presets = usablePresets.map(({ id }) => id);
+  const ids = presets.map(({ id }) => id);
   const schema = {
     $schema: 'http://json-schema.org/draft-07/schema#',
     ...toJsonSchema(RING_FIELD),
   };
   const text = JSON.stringify(schema, (key, value: Schema) =>
-    key === 'preset' ? { description: value['description'], enum: presets } : value,
+    key === 'preset' ? { description: value['description'], enum: ids } : value,
   );
   return JSON.parse(text) as object;
 }
@@ -62,6 +62,16 @@ it('the ring schema accepts a pool in a proxy config file as its members', () =>
   expect(isValid({ members })).toBe(true);
   expect(isValid({ members: { ...members, since: 'yesterday' } })).toBe(false);
 });
+
+it.each(['librdkafka-consistent', 'round-robin'])(
+  'the ring schema accepts the preset %s, but no typo',
+  (preset) => {
+    const isValid = new Ajv({ strict: false }).compile(ringSchema());
+    const members = { connection: 'local', path: '/a' };
+    expect(isValid({ members, preset })).toBe(true);
+    expect(isValid({ members, preset: `${preset}s` })).toBe(false);
+  },
+);
 
 /** Reduces a schema to its field names, enum values and their defaults. */
 function outline({ properties = {}, items, enum: choices, default: value }: Schema): unknown {
