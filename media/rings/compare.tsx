@@ -6,6 +6,7 @@ import { isUp } from '../../src/domain/rings/placement/members';
 import type { Strategy } from '../../src/domain/rings/placement/strategies';
 import { Disclosure, Table, type TableColumn } from '../shared/components';
 import { useRing } from './context';
+import type { Distribution } from './distribution';
 import { SuggestedSetting, useSuggestedSetting } from './loadAdvice';
 import { SwitchPlacement } from './whatIf';
 
@@ -100,16 +101,22 @@ function Strategies({ rows }: { readonly rows: readonly Strategy[] }) {
       />
       <p class="note">
         {sentences(
-          distribution.requests > distribution.keys
-            ? l10n.t(
-                'Percentages are the requests that get another server, which doesn’t have their data.',
-              )
-            : l10n.t(
-                'Percentages are the keys that get another server, which doesn’t have their data.',
-              ),
+          describePercentages(distribution),
           l10n.t('A server of median weight joins; {0} leaves.', leaver?.name ?? ''),
         )}
       </p>
     </>
   );
+}
+
+function describePercentages({ keys, requests }: Distribution): string {
+  if (keys === 0) {
+    return l10n.t(
+      'Percentages are the hash space that gets another server, which doesn’t have its data.',
+    );
+  }
+
+  return requests > keys
+    ? l10n.t('Percentages are the requests that get another server, which doesn’t have their data.')
+    : l10n.t('Percentages are the keys that get another server, which doesn’t have their data.');
 }
