@@ -1,5 +1,6 @@
 // Runs a real consumer group, of the size that a plan advises, under that plan's load.
 
+import { mean } from 'd3';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { KafkaHost } from '../../tools/applications/kafka';
 import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs';
@@ -58,8 +59,12 @@ describe('a Kafka consumer group', { timeout: SCENARIO_MS }, () => {
   test('falls ever further behind if it is sized as though it shared one queue', async () => {
     const busy = (QUEUE.messagesPerSecond * QUEUE.processingMs) / 1000;
     const waits = await measureWaits(Math.ceil(busy / 0.8), QUEUE);
-    const halfway = waits[SECONDS / 2] ?? NaN;
-    expect(halfway, waits.join()).toBeGreaterThan(QUEUE.lagGoalMs);
-    expect(waits.at(-1), waits.join()).toBeGreaterThan(1.5 * halfway);
+    // A consumer with two partitions takes a batch from each in turn, so the waits rise as a
+    // sawtooth, and two single seconds can hide the trend.
+    const third = SECONDS / 3;
+    const meanFrom = (second: number) => mean(waits.slice(second, second + third)) ?? NaN;
+    console.log(`The longest wait in each second (ms): ${waits.join()}`);
+    expect(meanFrom(third) - meanFrom(0)).toBeGreaterThan(QUEUE.lagGoalMs);
+    expect(meanFrom(2 * third) - meanFrom(third)).toBeGreaterThan(QUEUE.lagGoalMs);
   });
 });
