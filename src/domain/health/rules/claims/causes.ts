@@ -32,22 +32,30 @@ export function foldCauses(findings: readonly Finding[]): Finding[] {
     if (alarms.includes(finding) && outageOf(finding)) return [];
 
     const causes = alarms.filter((cause) => outageOf(cause) === finding);
-    const [main] = causes;
-    if (!main) return finding;
-    return {
-      ...absorb({ ...finding, remedy: main.remedy }, [
-        ...causes.map((cause) => ({ ...cause, remedy: [] })),
-        finding,
-      ]),
-      cause: sentences(
-        [...causes.map(({ title }) => l10n.t('{0}.', title)), main.cause ?? []].flat(),
-      ),
-      causeRules: causes.map(({ rule }) => rule),
-      ...(main.tile && { tile: main.tile }),
-      ...(main.operation && { operation: main.operation }),
-    };
+    return explainOutage(finding, causes);
   });
   return sortFindings(folded);
+}
+
+/**
+ * Returns an outage that names all of its causes. Only the first cause says what to do, and its
+ * steps come before the outage's own.
+ */
+function explainOutage(outage: Finding, causes: readonly Finding[]): Finding {
+  const [main] = causes;
+  if (!main) return outage;
+
+  const explanation = causes.map(({ title }) => l10n.t('{0}.', title));
+  if (main.cause !== undefined) explanation.push(main.cause);
+
+  return {
+    ...absorb(outage, causes),
+    remedy: mergeSteps(main.remedy, outage.remedy),
+    cause: sentences(explanation),
+    causeRules: causes.map(({ rule }) => rule),
+    ...(main.tile && { tile: main.tile }),
+    ...(main.operation && { operation: main.operation }),
+  };
 }
 
 /** Commits wait for a quorum, so any server can delay them. */
