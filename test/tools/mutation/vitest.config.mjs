@@ -27,6 +27,5 @@ export default defineConfig({
     ...unit.test,
     include,
     sequence: { sequencer: ListedOrder },
-    experimental: { fsModuleCache: false }, // each run has its own copy of the sources
   },
 });
