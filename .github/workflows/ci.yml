@@ -26,6 +26,8 @@ jobs:
       - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
         with:
           persist-credentials: false
+      # The newest VS Code can't run on Node.js 20, so the tests get a newer one from conda-forge.
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
       - run: .ci/run
       - name: Run npm start with a real server
         run: scripts/start/smokeTest.sh --real
