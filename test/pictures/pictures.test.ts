@@ -6,7 +6,7 @@ import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { chromium } from 'playwright-core';
+import { chromium, type Locator } from 'playwright-core';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { decodeUtf8, encodeUtf8 } from '../../src/domain/common/textCoding';
 import { childPath, type ZPath } from '../../src/domain/znodes/path';
@@ -86,12 +86,12 @@ async function screenshot(
 }
 
 /**
- * Converts screenshots to a picture in the manual; several become an animation. GitHub, the
+ * Converts screenshots to a picture in `folder`; several become an animation. GitHub, the
  * Marketplace and `vsce` accept WebP, which is a tenth the size of a GIF.
  */
-async function publish(name: string, frames = [name]): Promise<void> {
+async function publish(name: string, frames = [name], folder = 'media/docs'): Promise<void> {
   const options = ['-loop', '0', '-lossy', '-q', '75', '-m', '6', '-d', '3000'];
-  const files = [...frames.map(screenshotFile), '-o', `media/docs/${name}.webp`];
+  const files = [...frames.map(screenshotFile), '-o', `${folder}/${name}.webp`];
   await promisify(execFile)('img2webp', [...options, ...files]);
 }
 
@@ -339,6 +339,50 @@ describe('the sample without its Solr problem', () => {
     await expect.poll(progress, { interval: 20 }).toMatch(/stays up[^]*3 of 3/);
     // The findings below the servers have nothing to do with the restart.
     await capture(workbench, 'restart', { from: 'page', height: 460 });
+  });
+});
+
+describe('the demo’s first page', () => {
+  const sample = useSample(false);
+
+  /** Captures one part of a page. A narrow window keeps its text legible in a small picture. */
+  async function captureDetail(name: string, subject: Locator, width: number): Promise<void> {
+    const { workbench } = sample();
+    await subject.waitFor();
+    await workbench.hideSideBar();
+    await workbench.page.setViewportSize({ width, height: 1200 });
+    await expect.poll(() => subject.evaluate<number>('window.innerWidth')).toBeLessThan(width);
+    await workbench.webview().locator('h1').click();
+    await subject.screenshot({ path: screenshotFile(name), animations: 'disabled' });
+    // The demo's Explorer hides this folder.
+    await publish(name, [name], 'test/sample/workspace/.vscode');
+    await workbench.page.setViewportSize(SIZE);
+    await workbench.closeEditors();
+    await workbench.openContainer();
+  }
+
+  it('captures a ring of three servers', async () => {
+    const { workbench } = sample();
+    await workbench.openFile('example.zkring.json');
+    await workbench.webview().locator('.dot').first().waitFor();
+    await captureDetail('demo-ring', workbench.webview().locator('#stage svg').first(), 440);
+  });
+
+  it('captures four tiles of a plan', async () => {
+    const { workbench } = sample();
+    await workbench.openFile('search.zkplan.json');
+    await captureDetail('demo-plan', workbench.webview().locator('.machines .tiles'), 440);
+  });
+
+  it('captures three servers amid their clients', async () => {
+    const { workbench } = sample();
+    await workbench.contextMenu(workbench.row('Sample'), 'Show Health');
+    await workbench.webview().getByRole('button', { name: 'Rebalance Clients…' }).waitFor();
+    await captureDetail(
+      'demo-clients',
+      workbench.webview().locator('[data-tile]:has(ul.picture)'),
+      480,
+    );
   });
 });
 

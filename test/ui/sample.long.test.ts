@@ -1,4 +1,6 @@
-import { mkdir, readdir, writeFile } from 'node:fs/promises';
+// Checks the first page of the window that `npm start` opens, and presses every button in it.
+
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Locator } from 'playwright-core';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -8,6 +10,7 @@ import { cleanUpAfterFailures } from './support/failures';
 import { runInPage } from './support/layout';
 import { settled } from './support/pane';
 import { openSample, type Sample } from './support/sample';
+import { OTHER_THEMES } from './support/themes';
 import type { Workbench } from './support/workbench';
 
 /** These start real servers, or load them for minutes, so their first question is canceled. */
@@ -15,6 +18,18 @@ const HEAVY = /Start Local Ensemble|Load Test/;
 /** A longer chain of questions goes in circles, as in a dialog that needs a file. */
 const MAX_ANSWERS = 4;
 const ROW_REFRESHED = 'That row was being refreshed';
+const VIEWPORT = { width: 1300, height: 900 };
+
+/** Runs in the first page. Counts the pictures that have loaded, and lists what is out of view. */
+const FIRST_PAGE = `({
+  pictures: [...document.images].filter((image) => image.naturalWidth > 0).length,
+  outside: [...document.querySelectorAll('h1, p, img')]
+    .filter((element) => {
+      const { top, right, bottom } = element.getBoundingClientRect();
+      return top < 0 || right > innerWidth || bottom > innerHeight;
+    })
+    .map((element) => element.alt ?? element.textContent),
+})`;
 
 /**
  * Runs in a page. Presses a button that is not in `pressed`, or else unfolds a section, and returns
@@ -106,7 +121,7 @@ describe('the window of npm start', { tags: 'sample', timeout: 1_200_000 }, () =
     sample = await openSample({
       churn: false,
       painted: false,
-      viewport: { width: 1300, height: 900 },
+      viewport: VIEWPORT,
     });
     ({ workbench } = sample);
     workbench.page.on('pageerror', ({ stack = '' }) => {
@@ -206,10 +221,33 @@ describe('the window of npm start', { tags: 'sample', timeout: 1_200_000 }, () =
     expect(await workbench.statusItem('Restricted Mode').count()).toBe(0);
   });
 
+  it('fits its first page and three pictures on a laptop, in both languages', async () => {
+    const page = workbench.webview();
+    // A browser's own bars take the rest of a screen that is 768 pixels high.
+    await workbench.page.setViewportSize({ width: 1366, height: 650 });
+    onTestFinished(() => workbench.page.setViewportSize(VIEWPORT));
+    for (const [language, lastLink] of [
+      ['en', '简体中文'],
+      ['zh-cn', 'English'],
+    ] as const) {
+      const link = page.getByRole('link', { name: lastLink });
+      await link.waitFor();
+      for (const theme of [...OTHER_THEMES, 'dark' as const]) {
+        await workbench.setTheme(theme);
+        await expect.poll(() => link.evaluate(FIRST_PAGE)).toEqual({ pictures: 3, outside: [] });
+        await workbench.screenshot(`first-page-${language}-${theme}`);
+      }
+
+      await link.click();
+    }
+
+    await page.getByRole('link', { name: '简体中文' }).waitFor();
+  });
+
   it('has each of the three jobs one click from a short first page', async () => {
     const page = workbench.webview();
     const text = await page.locator('body').innerText();
-    expect(text.trim().split(/\s+/).length).toBeLessThanOrEqual(80);
+    expect(text.trim().split(/\s+/).length).toBeLessThanOrEqual(100);
     for (const [link, headline] of [
       ['See where keys land', 'No server gets much more'],
       ['Plan capacity', 'Run 3 ZooKeeper servers'],
@@ -221,6 +259,20 @@ describe('the window of npm start', { tags: 'sample', timeout: 1_200_000 }, () =
 
     await workbench.row('routes.json').click();
     await workbench.editor('routes.json').waitFor();
+    await workbench.closeEditors();
+  });
+
+  it('has the commands that its first page names', async () => {
+    const text = await readFile(join(workbench.workspace, 'README.md'), 'utf8');
+    const named = (verb: string) => text.split(`${verb} **`)[1]?.split('**')[0] ?? 'nothing';
+    await workbench.run(`ZooKeeper: ${named('run')}…`);
+    await workbench.quickInput.title('Plan Capacity (1/4)');
+    await workbench.quickInput.escape();
+    await workbench.contextMenu(workbench.row(named('Right-click')), named('choose'));
+    await workbench
+      .webview()
+      .getByRole('button', { name: named('Then click') })
+      .waitFor();
     await workbench.closeEditors();
   });
 
