@@ -2,6 +2,9 @@
  * A benchmark is a test in a `*.bench.ts` file that calls `record`. It uses `expect` only to check
  * that the measured work was done: a missed target shows in the table, but doesn't fail.
  * `npm run bench` first makes the production build; `npm run bench -- zkw` selects by path.
+ *
+ * Add a benchmark only if its ratio would change a decision. Anything that can be counted belongs
+ * in a test instead, as the bytes that activation runs do in `bundle.test.ts`.
  */
 
 import { TestRunner } from 'vitest';

@@ -11,6 +11,7 @@ import { connect, local, openScene, type Scene } from './support/scene';
 import type { Workbench } from './support/workbench';
 
 /** Per kind of click and rate of change. */
+/** The number of clicks for each kind of click and each rate of change. */
 const CLICKS = Number(process.env['ZKW_CLICKS'] ?? 100);
 const ROUND_TRIP_MS = 40;
 /** How long a person holds the mouse button. A redraw in between can lose the click. */

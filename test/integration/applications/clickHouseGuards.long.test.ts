@@ -1,3 +1,5 @@
+// Damages each field and each kind of znode of a running ClickHouse, and then checks its data.
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { ZkClient } from '../../../src/zk/api/client';
 import { ClickHouseServer } from '../../tools/applications/clickHouse';

@@ -1,3 +1,5 @@
+// Runs Hadoop's daemons from Maven. With `ZKW_RECORD=1`, it records their trees and stack traces.
+
 import { cp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';

@@ -1,3 +1,5 @@
+// Runs HBase's daemons from Maven. With `ZKW_RECORD=1`, it records their trees and stack traces.
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hbase } from '../../../src/domain/capacity/load/profiles/hbase';
 import type { Service } from '../../tools/applications/service';

@@ -1,3 +1,5 @@
+// Compares a plan's load profile with what the real program holds on the server.
+
 import { expect } from 'vitest';
 import type { UseLoad } from '../../../src/domain/capacity/load/profiles/profile';
 import { fourLetterWord } from '../../tools/zookeeper/fourLetterWord.mjs';

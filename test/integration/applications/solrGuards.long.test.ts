@@ -1,3 +1,5 @@
+// Damages each field and each kind of znode of a running Solr, and then checks its data.
+
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';

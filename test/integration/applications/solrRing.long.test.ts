@@ -1,3 +1,6 @@
+// Compares our rings with Solr's own routing. With `ZKW_RECORD=1`, it records
+// `test/fixtures/solrRouting.json` for the unit tests.
+
 import { writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger';

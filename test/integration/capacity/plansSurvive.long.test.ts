@@ -1,3 +1,5 @@
+// Runs random plans on real servers, under their own load. `ZKW_PLAN_SEED` repeats a run.
+
 import { afterEach, expect, test } from 'vitest';
 import { memoryFor } from '../../../src/domain/capacity/ensemble/heap';
 import { readPlan } from '../../../src/domain/capacity/plan/document';

@@ -1,3 +1,7 @@
+// Runs on a Kubernetes cluster of five nodes in private namespaces, with an image built from
+// Apache's jars. It was written for Kubernetes 1.34 and containerd 1.6. If the CNI plugins are not
+// in /usr/lib/cni, set `CNI` to their folder.
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';

@@ -1,3 +1,6 @@
+// Runs every zkw command that connects on one of Apache's releases from each line, and checks the
+// servers' logs after each. A new command needs a task in `tasks.ts`.
+
 import { readFile } from 'node:fs/promises';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { COMMANDS } from '../../../src/cli/commandTable';

@@ -1,3 +1,8 @@
+// Stops, crashes and rejoins three servers, and purges copies of their data folders. Each past
+// state that we read from those must equal a ledger of the acknowledged writes, or be refused.
+// `ZKW_SEED` repeats a run. `ZKW_RECORD=1` records `test/fixtures/dataFolders/rejoined-*`. Check
+// the unit tests afterward, because they name some of those files.
+
 import { execFile } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

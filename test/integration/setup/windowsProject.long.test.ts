@@ -1,4 +1,5 @@
-/** Runs the README's commands with the Windows build of Node.js, under Wine. */
+// Runs the README's commands, and the unit tests that touch the system, with the Windows build of
+// Node.js under Wine. It prints the failures that are Wine's own, with their reasons.
 
 import { readFileSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';

@@ -1,5 +1,8 @@
 // @ts-check
-/** Installs Docker into the tests' cache, and starts private daemons. */
+/**
+ * Unpacks Docker into the tests' cache, and starts private daemons. Each has its own namespaces, so
+ * the host's network stays as it is. Memory and CPU limits are not enforced.
+ */
 
 import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, readdir, readFile, rm, symlink } from 'node:fs/promises';

@@ -1,3 +1,6 @@
+// Carries out a rollout, while the state machine in `advance.ts` decides when to wait, act or stop.
+// An ephemeral znode serves as the lock, and nothing is saved between runs.
+
 import { messageOf } from '../../../base/assert';
 import { UserError } from '../../../base/userError';
 import {

@@ -1,7 +1,8 @@
 // A URI from a dialog, an editor, a command or the workspace may name a file on another machine:
 // in a remote window, the file dialog's Show Local button gives `vscode-local:` URIs. Their `fsPath`
 // looks like any other, and would lead Node.js to an unrelated file on this machine. So convert URIs
-// to paths only with these functions.
+// to paths only with these functions. To compare URIs or use them as keys, call `toString()`, and
+// never use `path`.
 
 import { hostname } from 'node:os';
 import type * as vscode from 'vscode';

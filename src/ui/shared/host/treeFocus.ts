@@ -6,6 +6,10 @@
 // Until the focus is on the selected row or the user has moved it, we correct for that: our
 // keybindings get the selected row, and the navigation keys first focus it. The user can also move
 // the focus by typing a row's name, which fires no event, so each key checks which row is focused.
+//
+// This file and the tree's keybindings get the focused row through a private VS Code API, the
+// command argument `{ $treeViewId, $focusedTreeItem }`. The UI tests run only on pinned versions,
+// so RELEASING.md has a step that tries it in the latest one.
 
 import { randomUUID } from 'node:crypto';
 import * as vscode from 'vscode';

@@ -1,7 +1,23 @@
 /**
- * Breaks, slows or merely uses real ensembles, and compares `zkw check`, by several routes at once,
- * with an independent oracle. `test/README.md` says how to choose the rounds. Each is saved in
- * `test/output/campaign/rounds/`, so batches add up to one summary.
+ * Breaks, slows or merely uses real ensembles, and compares `zkw check` with an oracle written with
+ * kazoo. Each round runs the check in four ways: without the servers' logs, with them, through a
+ * load balancer alone, and through one forwarded port.
+ *
+ * For an intact ensemble, the check must never exit with 1, even after a routine event or during a
+ * restart, unless one server started four times. It must never exit with 0 while a voter is out of
+ * reach, or if the ensemble is broken or slow for any part of the check. For a fault, the first
+ * finding must name a server or a claim that the oracle blames.
+ *
+ * Run it on Linux with `ZKW_LONG=1 npm test -- integration campaign.long`, and choose the rounds:
+ *
+ *   ZKW_KINDS=all              each kind once; or routine, slow, passing, faults, or names from faults.ts
+ *   ZKW_SEED=1 ZKW_ROUNDS=60   random kinds and setups
+ *   ZKW_SEEDS=4,17             only the rounds with these seeds
+ *
+ * A round takes about a minute, and `ZKW_AT_ONCE` of them run at a time (three by default). The
+ * results add up in `test/output/campaign/summary.txt` until you delete that folder. The summary
+ * also lists the rounds that can't be scored, and the findings per fault, which should be two at
+ * most.
  */
 
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
