@@ -351,7 +351,7 @@ describe('the demo’s first page', () => {
     await subject.waitFor();
     await workbench.hideSideBar();
     await workbench.page.setViewportSize({ width, height: 1200 });
-    await expect.poll(() => subject.evaluate<number>('window.innerWidth')).toBeLessThan(width);
+    await expect.poll(() => subject.evaluate('window.innerWidth')).toBeLessThan(width);
     await workbench.webview().locator('h1').click();
     await subject.screenshot({ path: screenshotFile(name), animations: 'disabled' });
     // The demo's Explorer hides this folder.
