@@ -201,6 +201,7 @@ export class ClientConnection implements Client {
     // A client that has seen a later zxid belongs to another server. History sandboxes are exempt
     // because they can rewind.
     if (lastSeen > db.zxid && !db.isReadOnly) return this.drop();
+    if (id !== 0n) this.stats.resumes++;
 
     const session =
       id === 0n

@@ -235,6 +235,7 @@ function listSimulatedMetrics({ db, stats, mode, followers, connections }: Serve
     ...(isLeader && { synced_followers: followers, quorum_size: 3, snap_count: 0 }),
     stale_sessions_expired: isLeader ? db.expirations : 0,
     connection_request_count: stats.connects,
+    connection_revalidate_count: stats.resumes,
     connection_rejected: 0,
     digest_mismatches_count: 0,
     unrecoverable_error_count: 0,

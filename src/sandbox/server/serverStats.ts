@@ -53,6 +53,7 @@ export class ServerStats {
   received = 0;
   sent = 0;
   connects = 0;
+  resumes = 0;
 
   /** @param startedAt milliseconds since the epoch */
   constructor(readonly startedAt: number) {}

@@ -66,6 +66,7 @@ export class SimulatedConnection implements ReportedConnection {
     this.catchUp();
     this.server.connections.delete(this);
     this.join(next ?? this.server);
+    this.server.stats.resumes++;
   }
 
   private join(server: SandboxServer): void {

@@ -14,6 +14,7 @@ import {
 } from '../../../domain/health/monitoring/clientSurvey';
 import { isPartialView, requireWholeView } from '../../../domain/health/monitoring/coverage';
 import { type Ephemerals, knownValue } from '../../../domain/health/monitoring/observations';
+import { countNewSessions } from '../../../domain/health/monitoring/sample';
 import { listAddresses, memberAddresses } from '../../../domain/health/monitoring/serverNames';
 import { stepsOf } from '../../../domain/health/rules/server/history';
 import { type PathRate, rankPaths } from '../../../domain/operations/balance/pathRates';
@@ -80,9 +81,7 @@ export async function measureTop(reader: ClientReader, options: TopOptions): Pro
     ((ownAfter.get(name) ?? 0) - (ownBefore.get(name) ?? 0)) / seconds;
   const members = survey.sample.members.filter(({ isShared }) => !isShared);
   const connects = members
-    .flatMap(({ address }) =>
-      stepsOf([first.sample, survey.sample], address, ({ totals }) => totals.connects),
-    )
+    .flatMap(({ address }) => stepsOf([first.sample, survey.sample], address, countNewSessions))
     .filter(({ before, after }) => after.at > before.at)
     .map(({ increase, before, after }) => (1000 * increase) / (after.at - before.at));
   const ephemerals = options.withOwners ? await reader.ephemerals() : undefined;
@@ -120,7 +119,7 @@ export async function measureTop(reader: ClientReader, options: TopOptions): Pro
     survey,
     clients: rankClients(survey, computeClientRates(first, survey)),
     paths: intervals.length > 0 ? rankPaths(intervals, ownReads) : undefined,
-    sessionRate: connects.length > 0 ? sum(connects) : undefined,
+    sessionRate: connects.length > 0 ? Math.max(0, sum(connects)) : undefined,
     ephemerals: knownValue(ephemerals),
     watches: knownValue(watches),
     notMeasured,

@@ -3,8 +3,10 @@ import { DAY_MS } from '../../../../../src/domain/common/time';
 import { advanceBaseline } from '../../../../../src/domain/health/monitoring/baseline';
 import type { ServerObservations } from '../../../../../src/domain/health/monitoring/observations';
 import { readNamespaces } from '../../../../../src/domain/health/monitoring/sample';
+import { isNewProcess } from '../../../../../src/domain/health/monitoring/serverWindow';
 import { judgeQuota } from '../../../../../src/domain/health/rules/tree/quotas';
 import { ROOT } from '../../../../../src/domain/znodes/path';
+import { sampleWith } from '../monitoring/samples';
 import { electing, type Values } from '../monitoring/samples';
 import { detailsWith, findingsOf, observeThree, reasonsOf, type Script } from './observations';
 
@@ -145,6 +147,26 @@ it('warns of a steady stream of sessions, but not of one wave of reconnections',
   const storm = withValues((index) => ({ connection_request_count: 20 * index }));
   const wave = withValues((index) => ({ connection_request_count: index > 1 ? 5_000 : 0 }));
   expect([storm, wave].map((seen) => grade('session-storm', seen))).toEqual(['warning', '']);
+});
+
+it('counts only the requests that don’t resume a session', () => {
+  const resuming = (count: number) =>
+    withValues((index) => ({
+      connection_request_count: 500 * index,
+      connection_revalidate_count: count * index,
+    }));
+  expect([500, 480].map((count) => grade('session-storm', resuming(count)))).toEqual([
+    '',
+    'warning',
+  ]);
+});
+
+it('does not take a resumption that is counted late for a restart', () => {
+  const [before, after] = [8, 9].map(
+    (count) =>
+      sampleWith({ connection_request_count: 10, connection_revalidate_count: count }).totals,
+  );
+  expect(isNewProcess(before, after)).toBeUndefined();
 });
 
 it('does not take one wave for a storm because it was sampled often', () => {
