@@ -318,7 +318,7 @@ describe('the sample without its Solr problem', () => {
     await screenshot(workbench, 'uneven', { from: 'page' });
     await rebalance.click();
     await (await workbench.quickInput.review()).press('Rebalance');
-    await workbench.notifications.find('Now about even');
+    await workbench.notifications.find('now about even');
     await workbench.notifications.clear();
     await rebalance.waitFor({ state: 'detached' });
     await page.locator('h1').click();

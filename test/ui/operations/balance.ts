@@ -131,7 +131,7 @@ export const balance = (scene: () => Scene) =>
       await workbench.modal.getByRole('button', { name: 'Rebalance' }).click();
       await expect.poll(() => runInPage(workbench, '() => scrollY')).toBe(0);
       await finding.waitFor({ state: 'detached', timeout: 90_000 });
-      await workbench.notifications.find(/Now about even\. Clients: \d+ \/ \d+ \/ \d+/);
+      await workbench.notifications.find('The load is now about even.');
       await workbench.notifications.clear();
       await waitForClients(ensemble, [crowd]);
       expect(Math.min(...(await countSessions(ensemble)))).toBeGreaterThanOrEqual(16);

@@ -348,10 +348,7 @@ async function runPlan(
     await session.writer.checkEnsemble?.();
     return rebalance(reader, closer, { ...options, signal: abort.signal }, (progress) => {
       latestProgress = progress;
-      report?.(
-        formatLoads(progress.plan, 'before'),
-        100 * (1 - computeExcess(progress.plan) / computeExcess(firstPlan)),
-      );
+      report?.('', 100 * (1 - computeExcess(progress.plan) / computeExcess(firstPlan)));
     });
   };
 
@@ -370,13 +367,12 @@ function notifyResult(
   ui: Prompter,
   { ending, plan, disturbed }: Awaited<ReturnType<typeof rebalance>>,
 ): void {
-  const loads = formatLoads(plan, 'before');
   if (ending === 'even') {
-    const message = l10n.t('Now about even. {0}.', describeLoads(plan));
+    const message = l10n.t('The load is now about even.');
     return ui.notify({ severity: 'info', message });
   }
 
-  const summary = l10n.t('Now {0}, after disconnecting {1}.', loads, countClients(disturbed));
+  const summary = l10n.t('Disconnected {0}.', countClients(disturbed));
   const reasons = ending === 'limited' ? describeProtected(plan).map((line) => line.trim()) : [];
 
   ui.notify({

@@ -55,7 +55,7 @@ describe('Rebalance Clients', () => {
     expect(ui.asked.join('\n')).toContain('Clients: 30 / 0 / 0 → 10 / 10 / 10');
     expect(ui.asked.join('\n')).toContain('Prod (production): Disconnect clients');
     expect(ui.asked.join('\n')).toContain('Server 1: 30 → about 10');
-    expect(ui.notices[0]?.message).toMatch(/canceled\. Now 29 .* disconnecting 1 client\./);
+    expect(ui.notices[0]?.message).toMatch(/canceled\. Disconnected 1 client\./);
   });
 
   it('shows each round’s counts and commands, and copies those of a host', async () => {
