@@ -9,6 +9,7 @@ import {
   sampleOf,
 } from '../../domain/health/monitoring/ensembleSample';
 import { type Reading, computeLags } from '../../domain/health/monitoring/ensembleWindow';
+import { hasId, labelOf } from '../../domain/health/monitoring/serverNames';
 import { displayName } from '../../domain/znodes/displayName';
 import { formatZxid } from '../../domain/znodes/format';
 import type { Series, TextTable } from '../../protocol/charts';
@@ -26,7 +27,7 @@ export function describeServers(
   sample: EnsembleSample | undefined,
 ): Series[] {
   // Numbering by position could clash with the IDs of other servers.
-  const hasIds = sample?.members.every(({ id }) => id !== undefined && id > 0) === true;
+  const hasIds = sample?.members.every(hasId) === true;
   return addresses.map((address, index) => {
     const member = memberAt(sample, address);
     const role = member && roleOf(member);
@@ -43,8 +44,8 @@ export function describeServers(
 }
 
 /** Names a server by its ID, or by its address if it has none. */
-export const nameMember = ({ id, address }: MemberSample): string =>
-  id ? l10n.t('Server {0}', id) : displayName(address, MAX_LABEL);
+export const nameMember = (member: MemberSample): string =>
+  hasId(member) ? l10n.t('Server {0}', labelOf(member)) : displayName(member.address, MAX_LABEL);
 
 /** Describes each member by what the charts don't show. */
 export function listMembers({ sample, window }: Reading): MemberRow[] {
@@ -61,7 +62,7 @@ export function listMembers({ sample, window }: Reading): MemberRow[] {
     return {
       id,
       address,
-      name: id && !isShared ? [nameMember(member), label] : [label, ''],
+      name: hasId(member) && !isShared ? [nameMember(member), label] : [label, ''],
       role: isShared ? l10n.t('shared by several servers') : describeRole(roleOf(member)),
       reason: member.kind === 'answered' ? undefined : member.reason,
       timeInRole: uptimeMs === undefined ? '' : formatLongDuration(uptimeMs / 1000, 2),

@@ -8,7 +8,7 @@ import { capitalize } from '../../common/language';
 import { type EnsembleModel, isUnlisted, modelEnsemble, presenceOf } from './ensembleModel';
 import { type EnsembleSample, hasContact, type MemberSample } from './ensembleSample';
 import { isVoting } from './presence';
-import { nameServers } from './serverNames';
+import { hasId, nameServers } from './serverNames';
 
 export const askForOwnAddresses = (): string =>
   l10n.t("List only each server's own address in the connect string.");
@@ -42,7 +42,7 @@ export function nameUnchecked(model: EnsembleModel): string | undefined {
   const missingVoters =
     model.list?.members
       .filter(({ id, isVoter }) => isVoter && checked.every((voter) => voter.id !== id))
-      .map(({ id }) => ({ id, address: `server.${id}` })) ?? unchecked;
+      .map(({ id, isVoter }) => ({ id, isVoter, address: `server.${id}` })) ?? unchecked;
 
   // A server that has not told us its ID may be any of the listed voters, so we can only count them.
   if (missingVoters.length !== uncheckedCount) {
@@ -53,7 +53,7 @@ export function nameUnchecked(model: EnsembleModel): string | undefined {
     ? l10n.t('{0} could not be checked through a shared address.', nameServers(missingVoters))
     : l10n.t('{0} could not be checked.', nameServers(missingVoters));
   // Without an ID, the sentence may start with an address, which must keep its case.
-  return missingVoters.every(({ id }) => id) ? capitalize(sentence) : sentence;
+  return missingVoters.every(hasId) ? capitalize(sentence) : sentence;
 }
 
 /**

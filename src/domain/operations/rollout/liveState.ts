@@ -52,6 +52,12 @@ export const rolloutIdOf = (server: MemberSample): number | undefined =>
 export const serverWithId = (model: EnsembleModel, id: number): MemberSample | undefined =>
   model.servers.find((server) => rolloutIdOf(server) === id);
 
+/** Returns what follows "server" in a rollout's texts, even if we have no address for it. */
+export function labelServer(model: EnsembleModel, id: number): string {
+  const server = serverWithId(model, id);
+  return server ? labelOf(server) : String(id);
+}
+
 /** Whether a server is the leader or in sync with it. */
 export const isServing = (status: RolloutServer['status'] | undefined): boolean =>
   status === 'leading' || status === 'synced';
@@ -179,7 +185,7 @@ export function readState(samples: readonly EnsembleSample[]): RolloutServer[] {
   const model = modelLatest(samples);
   return readCurrentMembership(model).map(({ id }) => ({
     id,
-    label: labelOf({ id, address: serverWithId(model, id)?.address ?? '' }),
+    label: labelServer(model, id),
     status: readStatus(samples, id, false),
     list: readMembership(model, id),
     isStale: false,

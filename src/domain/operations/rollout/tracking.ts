@@ -7,7 +7,6 @@ import {
   sampleOf,
   selfReportOf,
 } from '../../health/monitoring/ensembleSample';
-import { labelOf } from '../../health/monitoring/serverNames';
 import { hasMember, isSameList } from '../../rollout/stages';
 import type {
   RolloutGoal,
@@ -23,6 +22,7 @@ import {
   readEpoch,
   readSilence,
   readStatus,
+  labelServer,
   serverWithId,
   modelLatest,
 } from './liveState';
@@ -99,7 +99,7 @@ export function track<Phase extends Tracking>(before: Phase, observation: Observ
     const server = serverWithId(model, id);
     return {
       id,
-      label: labelOf({ id, address: server?.address ?? '' }),
+      label: labelServer(model, id),
       status: statusOf(id),
       // A stop command that succeeds may have only frozen the process.
       ...(presence(id).sign === 'timeout' && !knownDownIds.includes(id) && { mayBeHung: true }),

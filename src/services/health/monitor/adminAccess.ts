@@ -1,6 +1,7 @@
 import { messageOf } from '../../../base/assert';
 import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
+import { hasId } from '../../../domain/health/monitoring/serverNames';
 import {
   readAdminCommand,
   type AdminCommand,
@@ -218,7 +219,7 @@ export class AdminAccess {
    * server.
    */
   private async verifyOwner(
-    { id, target, ownPort, address }: KnownServer,
+    { id, isVoter, target, ownPort, address }: KnownServer,
     { host, port }: AdminServer,
     options: ServerCommandOptions,
   ): Promise<AdminServer> {
@@ -229,14 +230,14 @@ export class AdminAccess {
       admin = { ...admin, secure: true };
       return ask();
     });
-    const hasId = id !== undefined && id > 0;
+    const isIdKnown = hasId({ id, isVoter });
     // `client_port` is the plaintext port only (-1 if there is none), so a TLS client may have to
     // match on the server ID alone.
     const plainPort = Number(answer['client_port']);
     const isHidden = options.tls !== undefined && ownPort === undefined;
     const isPort =
-      plainPort === (ownPort ?? target.port) || (isHidden && (hasId || plainPort === -1));
-    if (isPort && (!hasId || Number(answer['server_id']) === id)) return admin;
+      plainPort === (ownPort ?? target.port) || (isHidden && (isIdKnown || plainPort === -1));
+    if (isPort && (!isIdKnown || Number(answer['server_id']) === id)) return admin;
     throw new UserError(
       l10n.t('the AdminServer on port {0} does not belong to {1}', port, address),
     );

@@ -32,7 +32,7 @@ export async function chooseServer(
     const address = formatHost(host);
     const member = memberAt(reading?.sample, address);
     const role = member ? describeRole(roleOf(member)) : '';
-    return member?.id
+    return member?.id !== undefined
       ? { label: l10n.t('Server {0}', member.id), description: `${address} · ${role}`, value: host }
       : { label: address, description: role, value: host };
   });

@@ -92,11 +92,19 @@ function describeClosedPorts(sample: EnsembleSample): RuleOutcome | undefined {
   }
 
   const others = members.filter((member) => !closed.includes(member) && !member.isDiscovered);
+  const addresses = listAddresses(closed);
+  // A lone address keeps its port, which may be the mistake.
+  const names = members.length > 1 ? nameMachines(closed, model.servers) : addresses;
   return {
     severity: 'error',
-    title: l10n.t('Nothing is listening at {0}', listAddresses(closed)),
+    title: l10n.t('Nothing is listening at {0}', names),
     shortTitle: l10n.t('Down'),
-    evidence: sentences(l10n.t('Connections are refused.'), ...listReasons(others, model)),
+    evidence: sentences(
+      names === addresses
+        ? l10n.t('Connections are refused.')
+        : l10n.t('Connections to {0} are refused.', addresses),
+      ...listReasons(others, model),
+    ),
     remedy: [
       doubtful.length > 0
         ? checkMembershipStep(doubtful)
@@ -132,9 +140,12 @@ function describeHung(
   if (isTunneled === true || hung.length === 0) return undefined;
   return {
     severity: 'error',
-    title: l10n.t('Clients get no answer from {0}', nameMachines(hung, sample.members)),
+    title: l10n.t(
+      'Clients get no answer from {0}',
+      nameMachines(hung, modelEnsemble(sample).servers),
+    ),
     shortTitle: l10n.t('No answer'),
-    evidence: l10n.t('Connections are accepted, but never answered.'),
+    evidence: l10n.t('Connections to {0} are accepted, but never answered.', listAddresses(hung)),
     cause: l10n.t(
       'Possible causes: a paused process, no free file descriptors, or a stalled proxy or tunnel.',
     ),
