@@ -199,7 +199,9 @@ export const needsSetting = ({ setting }: Pick<NotChecked, 'setting'>): boolean 
 
 /** The official image writes its own `zoo.cfg`, and only for a new container. Say this once. */
 const describeDockerSetting = (): string =>
-  l10n.t('In Docker, add zoo.cfg lines to ZOO_CFG_EXTRA. See “In Docker” in the manual.');
+  l10n.t(
+    'In the official zookeeper image, add zoo.cfg lines to ZOO_CFG_EXTRA. See “In Docker” in the manual.',
+  );
 
 const formatDockerHint = (findings: readonly Finding[], gaps: readonly NotChecked[]): string[] =>
   findings.some(advisesSetting) || gaps.some(needsSetting) ? [describeDockerSetting()] : [];

@@ -35,7 +35,7 @@ export function describeError(error: unknown, identity?: string): string {
 /** A clause for a value above the client's request limit. Servers don't reveal their own. */
 export const describeTooLarge = (): string =>
   l10n.t(
-    'it exceeds this connection’s size limit; if the servers have a larger jute.maxbuffer, set the connection’s maxBuffer (zkw: --max-buffer) to match',
+    'it exceeds this connection’s size limit; if the servers have a larger jute.maxbuffer, set the connection’s maxBuffer in settings.json (zkw: --max-buffer) to match',
   );
 
 /** Like `describeError`, but for a failed write. */

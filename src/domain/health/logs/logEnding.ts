@@ -305,7 +305,7 @@ function blameMyid(match: LogMatch, logs: readonly ProgramLog[]): LogMatch {
     ),
     cause: l10n.t('Another server’s log has the same ID.'),
     remedy: l10n.t(
-      'Put each server’s own N from its server.N line in dataDir/myid, then restart the corrected servers. In Docker, ZOO_MY_ID counts only while /data/myid doesn’t exist.',
+      'Put each server’s own N from its server.N line in dataDir/myid, then restart the corrected servers. In the official zookeeper image, ZOO_MY_ID counts only while /data/myid doesn’t exist.',
     ),
   };
   return { ...match, message };

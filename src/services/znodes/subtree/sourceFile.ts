@@ -46,7 +46,7 @@ export function readValueFile(path: string, maxBytes: number): Promise<Uint8Arra
     tooLarge: () =>
       new UserError(
         l10n.t(
-          '{0} is too large for a znode. This connection’s limit is {1}. If the servers have a larger jute.maxbuffer, set the connection’s maxBuffer to match.',
+          '{0} is too large for a znode. This connection’s limit is {1}. If the servers have a larger jute.maxbuffer, set the connection’s maxBuffer in settings.json (zkw: --max-buffer) to match.',
           path,
           formatBytes(maxBytes),
         ),

@@ -96,7 +96,7 @@ describe('reports as text', () => {
         '  Disks · Pauses: mntr is refused.',
         '    Add to zoo.cfg and restart: a=b',
         '',
-        'In Docker, add zoo.cfg lines to ZOO_CFG_EXTRA. See “In Docker” in the manual.',
+        'In the official zookeeper image, add zoo.cfg lines to ZOO_CFG_EXTRA. See “In Docker” in the manual.',
         '',
       ].join('\n'),
     );

@@ -75,7 +75,7 @@ export const STARTUP_MESSAGES: readonly LogMessage[] = [
     cause: l10n.t('The address that it tried isn’t on this machine.'),
     remedy: [
       l10n.t(
-        'Check that its myid selects its own server.N line, and that this line and clientPortAddress name this machine. In Docker, ZOO_MY_ID counts only while /data/myid doesn’t exist.',
+        'Check that its myid selects its own server.N line, and that this line and clientPortAddress name this machine. In the official zookeeper image, ZOO_MY_ID counts only while /data/myid doesn’t exist.',
       ),
       l10n.t(
         'Only if that line is right, but has a public IP or a Service: set quorumListenOnAllIPs=true.',

@@ -11,6 +11,7 @@ import type { EnsembleSample } from '../../monitoring/ensembleSample';
 import type { DiskGrowth, ServerObservations } from '../../monitoring/observations';
 import { memberAddresses, nameServers } from '../../monitoring/serverNames';
 import { LOSSY_REMEDIES } from '../lossyRemedies';
+import { adviseOnSlowDisk } from '../slowDiskRemedy';
 import { detailObstacle, findGaps, metricObstacle } from './gaps';
 import { type Answered, answeringMembers, recentSamples, stepsOf } from './history';
 import { durationText } from './pauses';
@@ -94,9 +95,7 @@ function describeSlowDisks(
     cause: l10n.t('Possible causes: a shared, throttled or failing disk.'),
     remedy: [
       { text: l10n.t("Check the disk's utilization on the host."), command: 'iostat -x 1' },
-      l10n.t(
-        'Put dataLogDir on a fast, dedicated disk. With the server stopped, move the existing log.* files to dataLogDir/version-2.',
-      ),
+      ...adviseOnSlowDisk(),
     ],
     servers: memberAddresses(members),
     chart: 'fsyncTime',

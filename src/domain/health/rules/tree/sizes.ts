@@ -33,7 +33,7 @@ export const bufferLimit = (maxBuffer = DEFAULT_MAX_BUFFER, largestValue = 0): B
 export const describeShare = (size: number, limit: BufferLimit): string =>
   limit.isRaised
     ? l10n.t(
-        'The servers’ jute.maxbuffer was raised. To compare with it, set the connection’s maxBuffer (zkw: --max-buffer).',
+        'The servers’ jute.maxbuffer was raised. To compare with it, set the connection’s maxBuffer in settings.json (zkw: --max-buffer).',
       )
     : l10n.t(
         'That is {0} of jute.maxbuffer, assuming {1} (zkw: --max-buffer).',
