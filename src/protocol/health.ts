@@ -14,6 +14,7 @@ export type Cell = readonly [text: string, remark: string];
 /** A row of the *Servers* table. Texts are empty where a server doesn't report them. */
 export interface MemberRow {
   readonly id: number | undefined;
+  readonly isVoter: boolean | undefined;
   readonly address: string;
   readonly name: Cell;
   readonly role: string;

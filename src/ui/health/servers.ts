@@ -61,6 +61,7 @@ export function listMembers({ sample, window }: Reading): MemberRow[] {
     const behind = lag ? l10n.t('{0} behind', formatCount(lag)) : '';
     return {
       id,
+      isVoter: member.isVoter,
       address,
       name: hasId(member) && !isShared ? [nameMember(member), label] : [label, ''],
       role: isShared ? l10n.t('shared by several servers') : describeRole(roleOf(member)),

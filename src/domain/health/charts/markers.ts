@@ -100,7 +100,7 @@ function describeChanges(
 }
 
 const nameIn = ({ sample }: Reading, address: string): string =>
-  nameServers([memberAt(sample, address) ?? { address, id: undefined }]);
+  nameServers([memberAt(sample, address) ?? { address, id: undefined, isVoter: undefined }]);
 
 /** Detects a lost or regained quorum. Skips standalone servers, which have no quorum. */
 function describeQuorum(before: Reading, after: Reading): string[] {

@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { messageOf } from '../../../base/assert';
 import * as l10n from '../../../base/l10n';
+import { shortenHost } from '../../../domain/health/monitoring/serverNames';
 import { isPlainHost } from '../../../domain/operations/balance/closeCommand';
 import type {
   RolloutOutcome,
@@ -254,8 +255,11 @@ export class RolloutRun implements ShownRollout {
     );
   }
 
+  /** Names the host as the picture does. Its domain would crowd other items out of the status bar. */
   private describe(step: RolloutStep): string {
-    return describeHostedStep(step, this.progress.rows, this.job.isResize);
+    const hosts = this.progress.rows.map(({ host }) => host);
+    const rows = this.progress.rows.map((row) => ({ ...row, host: shortenHost(row.host, hosts) }));
+    return describeHostedStep(step, rows, this.job.isResize);
   }
 
   /** Shows a step until the servers show that it has happened. */
