@@ -2,6 +2,7 @@
 
 import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
+import { sentences } from '../common/joinText';
 import { type LogQuery, LogReader } from './accessLog';
 
 export interface KeyListOptions {
@@ -19,6 +20,8 @@ export interface ListedKey {
 
 /** The count that `uniq -c` puts before a line. For a blank line, it is all there is. */
 const COUNT = /^ {0,7}([1-9]\d{0,11})(?: |$)/;
+/** In a terminal, redis-cli numbers, quotes and escapes each key. */
+const REDIS_REPLY = /^\d+\) ".*"$/;
 
 /**
  * Reads one file of plain keys, the output of `uniq -c`, or an access log. Spaces and tabs around a
@@ -28,6 +31,7 @@ export class KeyListReader {
   readonly log: LogReader;
   /** Undefined until a line has decided it. */
   hasCounts: boolean | undefined;
+  private hasQuotedKey = false;
 
   constructor(
     private readonly query: LogQuery,
@@ -36,7 +40,7 @@ export class KeyListReader {
     this.log = new LogReader(query, options.keepsUnhashed);
   }
 
-  /** Whether a line is its own key, if it isn't empty and has no whitespace. It then needs no `read`. */
+  /** Whether a line is its own key, if it isn't empty and has no whitespace or quotes. It then needs no `read`. */
   get takesWordsAsKeys(): boolean {
     return this.hasCounts === false && !this.query.field;
   }
@@ -44,7 +48,7 @@ export class KeyListReader {
   /**
    * Returns a line's key, or undefined if it has none.
    * @param number the line's number, from 1
-   * @throws UserError if the line lacks its count, or is from a log that can't have these keys
+   * @throws UserError if the line lacks its count, is a numbered reply, or is from a log that can't have these keys
    */
   read(line: string, number: number): ListedKey | undefined {
     const { keepsUnhashed, encoding = 'utf8' } = this.options;
@@ -55,8 +59,31 @@ export class KeyListReader {
     const { key: text, count } = this.splitCount(line, number);
     if (text === '') return keepsUnhashed ? { key: '', count } : undefined;
 
+    if (REDIS_REPLY.test(text)) {
+      throw keyError(
+        number,
+        l10n.t(
+          'It has redis-cli’s numbering and quotes. Redirect that command’s output to a file, and load the file.',
+        ),
+      );
+    }
+
+    this.hasQuotedKey ||= text.startsWith('"');
     const key = encoding === 'utf8' ? this.log.keyOf(text, count) : text;
     return key === undefined ? undefined : { key, count };
+  }
+
+  /**
+   * Returns sentences about the lines that were left out or may be misread, or '' if there are none.
+   * @throws UserError as `LogReader.finish` does
+   */
+  finish(): string {
+    // An export may have added the quotes, but a key that is serialized as JSON really has them.
+    return sentences(
+      this.log.finish(),
+      this.hasQuotedKey &&
+        l10n.t('Quotation marks are hashed too. Remove them unless your real keys have them.'),
+    );
   }
 
   private splitCount(line: string, number: number): ListedKey {

@@ -28,3 +28,16 @@ it.each<[string, string[], KeyListOptions?]>([
 it('names the line that lacks its count', () => {
   expect(() => read('2 a\n\nb')).toThrow('line 3 of the keys: It has no count');
 });
+
+it('refuses keys that were copied from redis-cli’s terminal', () => {
+  expect(() => read('127.0.0.1:6379> keys *\n  1) "user:95"')).toThrow(/^line 2 .*redis-cli/);
+});
+
+it.each([
+  ['"user:95"', true],
+  ['{"id":95}', false],
+])('hashes %s as it is, and mentions its quotes: %s', (key, isMentioned) => {
+  const reader = new KeyListReader({});
+  expect(reader.read(key, 1)?.key).toBe(key);
+  expect(reader.finish().includes('Quotation marks')).toBe(isMentioned);
+});
