@@ -75,18 +75,17 @@ export async function reviewFiles(
   const kinds = {
     new: { icon: 'diff-added', description: l10n.t('new') },
     changed: { icon: 'diff-modified', description: l10n.t('changed') },
-    unchanged: { icon: 'check', description: l10n.t('unchanged') },
     edited: { icon: 'edit', description: l10n.t('edited; overwritten only if you agree') },
   };
   const items: PickItem<Answer>[] = [
     writeItem(list),
     ...list.warnings.flatMap((text, at) => wrapIntoRows(text, 'warning', at)),
-    ...list.changes.map((value) => ({
-      label: value.path,
-      ...kinds[value.kind],
-      group: l10n.t('Config files'),
-      value,
-    })),
+    // The list covers the top of the diff, so it leaves out the files that stay as they are.
+    ...list.changes.flatMap((value) =>
+      value.kind === 'unchanged'
+        ? []
+        : { label: value.path, ...kinds[value.kind], group: l10n.t('Config files'), value },
+    ),
     ...list.optional.map((item) => ({ ...item, icon: 'add', group: l10n.t('Optional') })),
   ];
   const placeholder = l10n.t('Write these files, or choose one to preview it');
