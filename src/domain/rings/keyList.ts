@@ -20,8 +20,13 @@ export interface ListedKey {
 
 /** The count that `uniq -c` puts before a line. For a blank line, it is all there is. */
 const COUNT = /^ {0,7}([1-9]\d{0,11})(?: |$)/;
-/** In a terminal, redis-cli numbers, quotes and escapes each key. */
-const REDIS_REPLY = /^\d+\) ".*"$/;
+/** Lines in which a cache's own tools wrap a key, and may also escape it. */
+const WRAPPED_KEYS = [
+  /^\d+\) "/, // redis-cli in a terminal
+  /^\d+\.\d+ \[\d+ /, // Redis's MONITOR
+  /^key=\S+ exp=/, // memcached's metadump
+  /^ITEM \S+ \[\d+ b;/, // memcached's cachedump
+];
 
 /**
  * Reads one file of plain keys, the output of `uniq -c`, or an access log. Spaces and tabs around a
@@ -31,7 +36,7 @@ export class KeyListReader {
   readonly log: LogReader;
   /** Undefined until a line has decided it. */
   hasCounts: boolean | undefined;
-  private hasQuotedKey = false;
+  private mayHaveExtraText = false;
 
   constructor(
     private readonly query: LogQuery,
@@ -48,7 +53,7 @@ export class KeyListReader {
   /**
    * Returns a line's key, or undefined if it has none.
    * @param number the line's number, from 1
-   * @throws UserError if the line lacks its count, is a numbered reply, or is from a log that can't have these keys
+   * @throws UserError if the line lacks its count, wraps its key, or is from a log that can't have these keys
    */
   read(line: string, number: number): ListedKey | undefined {
     const { keepsUnhashed, encoding = 'utf8' } = this.options;
@@ -59,17 +64,19 @@ export class KeyListReader {
     const { key: text, count } = this.splitCount(line, number);
     if (text === '') return keepsUnhashed ? { key: '', count } : undefined;
 
-    if (REDIS_REPLY.test(text)) {
-      throw keyError(
-        number,
-        l10n.t(
-          'It has redis-cli’s numbering and quotes. Redirect that command’s output to a file, and load the file.',
-        ),
-      );
+    const key = encoding === 'utf8' ? this.log.keyOf(text, count) : text;
+    if (key === text && encoding === 'utf8' && /^"|[ \t]/.test(key)) {
+      this.mayHaveExtraText = true;
+      if (WRAPPED_KEYS.some((pattern) => pattern.test(key))) {
+        throw keyError(
+          number,
+          l10n.t(
+            'It holds more than a key. List only the keys, without quotes or escapes such as %3A.',
+          ),
+        );
+      }
     }
 
-    this.hasQuotedKey ||= text.startsWith('"');
-    const key = encoding === 'utf8' ? this.log.keyOf(text, count) : text;
     return key === undefined ? undefined : { key, count };
   }
 
@@ -78,11 +85,13 @@ export class KeyListReader {
    * @throws UserError as `LogReader.finish` does
    */
   finish(): string {
-    // An export may have added the quotes, but a key that is serialized as JSON really has them.
+    // Spaces and quotes often come from an export, but real keys can have them too.
     return sentences(
       this.log.finish(),
-      this.hasQuotedKey &&
-        l10n.t('Quotation marks are hashed too. Remove them unless your real keys have them.'),
+      this.mayHaveExtraText &&
+        l10n.t(
+          'Each line is hashed whole, with its spaces and quotes. Remove whatever isn’t part of the key.',
+        ),
     );
   }
 

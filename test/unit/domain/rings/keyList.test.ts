@@ -29,15 +29,21 @@ it('names the line that lacks its count', () => {
   expect(() => read('2 a\n\nb')).toThrow('line 3 of the keys: It has no count');
 });
 
-it('refuses keys that were copied from redis-cli’s terminal', () => {
-  expect(() => read('127.0.0.1:6379> keys *\n  1) "user:95"')).toThrow(/^line 2 .*redis-cli/);
+it.each([
+  '  1) "user:95"',
+  '1799003830.193246 [0 127.0.0.1:46616] "GET" "product:29:v2"',
+  'key=user%3A14 exp=-1 la=1799003772 cas=2 fetch=no cls=1 size=74',
+  'ITEM user:588 [1 b; 0 s]',
+])('refuses %s, which a cache’s own tool prints', (line) => {
+  expect(() => read(`OK\n${line}`)).toThrow('line 2 of the keys: It holds more than a key');
 });
 
 it.each([
   ['"user:95"', true],
+  ['add user:95 0 0 1', true],
   ['{"id":95}', false],
-])('hashes %s as it is, and mentions its quotes: %s', (key, isMentioned) => {
+])('hashes %s as it is, and says so: %s', (key, isMentioned) => {
   const reader = new KeyListReader({});
   expect(reader.read(key, 1)?.key).toBe(key);
-  expect(reader.finish().includes('Quotation marks')).toBe(isMentioned);
+  expect(reader.finish().includes('hashed whole')).toBe(isMentioned);
 });
