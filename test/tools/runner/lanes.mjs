@@ -2,7 +2,7 @@
 /** Runs suites in parallel, and prints the output of those that fail. */
 
 import { spawn } from 'node:child_process';
-import { appendFileSync, closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, closeSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { provide } from '../programs/provide.mjs';
@@ -75,6 +75,8 @@ async function runSuite({ name, suite, filters }, missing, folder) {
   const { program, args, shell = false, env = {} } = suite.command(filters);
   const path = join(folder, `${name.replace(': ', '-')}.log`);
   const readLog = () => stripVTControlCharacters(readFileSync(path, 'utf8'));
+  // An earlier run's report must not pass for this one's, if the suite crashes before writing it.
+  rmSync(join(folder, `${suite.name}.json`), { force: true });
   const log = openSync(path, 'w');
   const child = spawn(program, args, {
     cwd: PROJECT,

@@ -6,7 +6,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { ensureModules } from '../ensureModules.mjs';
@@ -81,7 +81,6 @@ const runs = selectRuns();
 const names = runs.map(({ name }) => name).join(', ');
 console.log(`Running ${names}. The output goes to ${relative(PROJECT, REPORTS)}.`);
 startProgress();
-rmSync(REPORTS, { recursive: true, force: true });
 mkdirSync(REPORTS, { recursive: true });
 // Programs install beside the npm packages. `runSuites` asks for them again, and reports any failure.
 for (const { suite, filters } of runs) provide(suite.programs(filters)).catch(() => {});

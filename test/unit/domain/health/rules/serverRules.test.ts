@@ -60,7 +60,8 @@ describe('the server rules', () => {
   it('are all in the manual, like the tree rules', () => {
     const manual = readFileSync('media/docs/health/health-rules.md', 'utf8');
     const gaps = [...checkServers(observeThree(0)).notChecked, ...skipTreeRules().notChecked];
-    expect(gaps.filter(({ rule }) => !manual.includes(`\`${rule}\``))).toEqual([]);
+    const missing = gaps.map(({ rule }) => rule).filter((rule) => !manual.includes(`\`${rule}\``));
+    expect(missing, 'Add these rules to health-rules.md').toEqual([]);
   });
 
   it('do not judge counters from one sample', () => {
