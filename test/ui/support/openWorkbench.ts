@@ -35,7 +35,7 @@ export interface OpenOptions {
   readonly usesDefaults?: boolean;
   /** Folders of more extensions to install. */
   readonly otherExtensions?: readonly string[];
-  /** Workspace folder, which tests modify in place. Defaults to a copy of the sample workspace. */
+  /** Workspace folder, which tests modify in place. Defaults to an empty one. */
   readonly workspace?: string;
   readonly theme?: ThemeName;
   readonly trusted?: boolean;
