@@ -54,8 +54,12 @@ export async function saveImage(
   post({ type: 'image', format: 'png', bytes: new Uint8Array(await png.arrayBuffer()) });
 }
 
-/** Only a focused page may write to the clipboard, and the export menu is still closing. */
+/**
+ * Only a focused page may write to the clipboard, and the export menu is still closing. VS Code
+ * doesn't return the focus if it learns only then that the page had lost it, so the page takes it.
+ */
 function regainFocus(): Promise<unknown> {
+  window.focus();
   return new Promise((resolve) => {
     if (document.hasFocus()) resolve(undefined);
     else addEventListener('focus', resolve, { once: true });

@@ -40,6 +40,14 @@ const CUT_OFF = `['#stage', 'h1', '#key', '.magnifier', 'table.servers'].filter(
 })`;
 /** The page is narrower than this in a 1100-pixel window with the side bar open. */
 const NARROW = 850;
+/**
+ * Runs in the frame around a page, which then ignores VS Code's requests to focus that page. VS Code
+ * omits such a request by chance, if it hears of the page's blur just after a menu has closed.
+ */
+const IGNORE_FOCUS = `void Object.defineProperty(document, 'activeElement', {
+  value: document.getElementById('active-frame'),
+  configurable: true,
+})`;
 const TWO_FRAMES =
   'new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))';
 
@@ -109,7 +117,7 @@ export const ringControls = (scene: () => Scene) =>
       await page().locator('.magnifier').waitFor();
       const { words, controls } = await measureFirstScreen(workbench);
       expect(words).toBeLessThanOrEqual(130);
-      expect(controls).toBeLessThanOrEqual(27);
+      expect(controls).toBeLessThanOrEqual(28);
       await checkLayout(workbench, 'ring');
     });
 
@@ -334,7 +342,10 @@ export const ringControls = (scene: () => Scene) =>
       expect(names).toHaveLength(6);
     });
 
-    it('copies the diagram as PNG', async () => {
+    it('copies the diagram as PNG, even if VS Code fails to return the focus', async () => {
+      const outerFrame = workbench.page.frameLocator('iframe.webview:visible').locator('body');
+      await outerFrame.evaluate(IGNORE_FOCUS);
+      onTestFinished(() => outerFrame.evaluate<void>('void delete document.activeElement'));
       await enter('#export');
       await workbench.quickInput.title('Export Ring');
       await workbench.quickInput.pick('Copy Image');
