@@ -345,7 +345,9 @@ export const ringControls = (scene: () => Scene) =>
     it('copies the diagram as PNG, even if VS Code fails to return the focus', async () => {
       const outerFrame = workbench.page.frameLocator('iframe.webview:visible').locator('body');
       await outerFrame.evaluate(IGNORE_FOCUS);
-      onTestFinished(() => outerFrame.evaluate<void>('void delete document.activeElement'));
+      onTestFinished(async () => {
+        await outerFrame.evaluate('delete document.activeElement');
+      });
       await enter('#export');
       await workbench.quickInput.title('Export Ring');
       await workbench.quickInput.pick('Copy Image');
