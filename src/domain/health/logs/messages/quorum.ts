@@ -189,6 +189,7 @@ export const QUORUM_MESSAGES: readonly LogMessage[] = [
   {
     rule: 'quorum-lost',
     kind: 'symptom',
+    endsOnReachingLeader: true,
     phrases: `Not sufficient followers synced | ZooKeeperServer not running
       not currently serving requests | Notification time out | Notification timeout:
       Refusing session request for not-read-only client
@@ -202,6 +203,7 @@ export const QUORUM_MESSAGES: readonly LogMessage[] = [
   {
     rule: 'peer-lost',
     kind: 'symptom',
+    endsOnReachingLeader: true,
     phrases: `Exception when following the leader | Exception when observing the leader
       ******* GOODBYE | Unexpected exception causing shutdown while sock
       Unexpected exception in LearnerHandler | Closing connection to leader, exception

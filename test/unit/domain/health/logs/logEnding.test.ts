@@ -153,6 +153,19 @@ describe('a ZooKeeper 3.4 follower, which doesn’t log that it serves', () => {
     expect(rulesOf(sync, REFUSED)).toEqual(['quorum-port']);
   });
 
+  it.each([
+    ['5 INFO Notification time out: 800', 'quorum-lost'],
+    ['5 WARN Exception when following the leader\njava.io.EOFException', 'peer-lost'],
+  ])('has ended an election once it reaches the leader, with no client: %j', (election, rule) => {
+    expect(rulesOf(election)).toEqual([rule]);
+    expect(rulesOf(election, SNAPSHOT)).toEqual(['no-error']);
+  });
+
+  it('is not serving if it refuses a client during its sync', () => {
+    const refusal = '3 WARN Exception causing close of session 0x0: ZooKeeperServer not running';
+    expect(rulesOf(SNAPSHOT, refusal)).toEqual(['quorum-lost']);
+  });
+
   it('has not recovered from a failed sync by starting another', () => {
     const timeout = '5 WARN Read timed out\n\tat Learner.syncWithLeader(Learner.java:1)';
     expect(rulesOf(timeout, SNAPSHOT)).toEqual(['sync-failing']);
