@@ -5,6 +5,7 @@ import { ZkError } from '../../../src/zk/api/errors';
 import { startKazoo, type Kazoo } from '../../tools/oracles/kazoo.mjs';
 import { seedFrom } from '../../tools/vitest/long';
 import { fourLetterWord } from '../../tools/zookeeper/fourLetterWord.mjs';
+import { NEWEST_RELEASE } from '../../tools/zookeeper/install.mjs';
 import { startProxy, type Proxy } from '../../tools/zookeeper/proxy.mjs';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import type { ZkEnsemble } from '../../tools/zookeeper/zkEnsemble.mjs';
@@ -15,8 +16,8 @@ const SECONDS = 180;
 const SEED = seedFrom('ZKW_CHAOS_SEED');
 
 /**
- * Injects one random fault: kills and restarts a server, freezes it, or cuts connections. Affects
- * at most one server at a time.
+ * Injects one random fault: kills and restarts a server, freezes it, or cuts connections. A server
+ * may still be syncing with the leader when the next fault comes.
  */
 async function injectFault(ensemble: ZkEnsemble, proxies: readonly Proxy[], random: Random) {
   const server = random.pick(ensemble.servers);
@@ -63,7 +64,9 @@ it(
   `converges on the server's state after ${SECONDS} s of chaos (ZKW_CHAOS_SEED=${SEED})`,
   async () => {
     const random = new Random(SEED);
-    const ensemble = await startEnsemble(3);
+    // Before 3.9.3, these faults make the servers log transactions twice (ZOOKEEPER-4712), and their
+    // digests then don't match. Such servers can't be the judge of our client.
+    const ensemble = await startEnsemble(3, { release: NEWEST_RELEASE });
     const proxies = await Promise.all(ensemble.servers.map((server) => startProxy(server)));
     const behindProxies = proxies.map(({ port }) => `127.0.0.1:${port}`).join(',');
     const kazoo = await startKazoo(ensemble.connectString);
@@ -78,6 +81,18 @@ it(
       const end = performance.now() + SECONDS * 1_000;
       const isOn = (): boolean => performance.now() < end;
       const acknowledged = new Map<string, number>();
+      const staleReads: string[] = [];
+      const readBack = async (name: string): Promise<void> => {
+        const version = acknowledged.get(name) ?? 0;
+        const found = (await client.exists(path(name)))?.version ?? -1;
+        if (found >= version) return;
+
+        const server = client.state.kind === 'connected' ? client.state.server : 'a server';
+        staleReads.push(
+          `${server} returned version ${found} of ${name}, after we wrote ${version}`,
+        );
+      };
+
       const ownWrites = (async () => {
         await client.create(path('/ours'), bytes(''));
         for (let i = 0; isOn(); i++) {
@@ -87,6 +102,8 @@ it(
               await client.create(name, bytes('0'));
               acknowledged.set(name, 0);
             } else {
+              // The write would hide a loss, so check for one first.
+              await readBack(name);
               const { version } = await client.setData(name, bytes(`${i}`), -1);
               acknowledged.set(name, version);
             }
@@ -114,10 +131,8 @@ it(
       const leader = await ensemble.leader();
       await until('all links', () => client.state.kind === 'connected', 30_000);
 
-      for (const [name, version] of acknowledged) {
-        const stat = await client.exists(path(name));
-        expect(stat?.version ?? -1, name).toBeGreaterThanOrEqual(version);
-      }
+      for (const name of acknowledged.keys()) await readBack(name);
+      expect(staleReads).toEqual([]);
 
       await client.sync(path('/chaos'));
       let truth = new Map<string, string>();
