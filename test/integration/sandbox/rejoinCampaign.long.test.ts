@@ -69,6 +69,10 @@ class Campaign {
     expect(new Set(names)).toEqual(
       new Set(['zookeeper', ...[...state.keys()].map((at) => at.slice(1))]),
     );
+    for (const [at, value] of state) {
+      const { data } = await client.getData(path(at));
+      expect(text(data), `${at} on the leader`).toBe(value.slice(0, value.indexOf(' ')));
+    }
 
     if (!state.has('/busy')) await this.writeOne(client, '/busy');
     await this.writeSome(client);

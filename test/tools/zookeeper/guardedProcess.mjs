@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, openSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readdirSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 
 /**
@@ -25,10 +25,14 @@ kill "$guard"
 exit "$code"
 `;
 
+/** A thread that waits for the disk stops only when that wait ends. */
+const STOP_LIMIT_MS = 30_000;
+
 /**
  * @typedef {object} GuardedProcess
  * @property {number} pid the program's PID, not the guard's, so signals reach it directly
- * @property {(signal: NodeJS.Signals) => void} signal does nothing if the program has exited
+ * @property {(signal: NodeJS.Signals) => void} signal does nothing if the program has exited.
+ *   On Linux, `SIGSTOP` has taken effect when this returns.
  * @property {() => number | undefined} exitCode undefined while it runs; 128 + signal when killed
  * @property {Promise<void>} exited
  */
@@ -106,5 +110,34 @@ function send(pid, signal) {
     process.kill(pid, signal);
   } catch (error) {
     if (/** @type {NodeJS.ErrnoException} */ (error).code !== 'ESRCH') throw error;
+  }
+
+  if (signal === 'SIGSTOP' && process.platform === 'linux') waitUntilStopped(pid);
+}
+
+/**
+ * Linux gives `SIGSTOP` to one thread, and the others keep running until that one gets a core. That
+ * is long enough for a follower to log a write that the test sent after it froze the follower.
+ * @param {number} pid
+ */
+function waitUntilStopped(pid) {
+  const deadline = Date.now() + STOP_LIMIT_MS;
+  const sleeper = new Int32Array(new SharedArrayBuffer(4));
+  while (hasRunningThread(pid)) {
+    if (Date.now() > deadline) throw new Error(`Process ${pid} did not stop.`);
+    Atomics.wait(sleeper, 0, 0, 1);
+  }
+}
+
+/** @param {number} pid */
+function hasRunningThread(pid) {
+  const folder = `/proc/${pid}/task`;
+  try {
+    return readdirSync(folder).some((thread) =>
+      /^State:\s+[RSD]/m.test(readFileSync(`${folder}/${thread}/status`, 'utf8')),
+    );
+  } catch {
+    // Either one thread has just ended, or the whole process has.
+    return existsSync(folder);
   }
 }
