@@ -162,7 +162,7 @@ export const FAULTS = {
       await lab.start(n);
     },
   },
-  'cut link': { apply: (lab, n, other) => lab.block(n, [other]) },
+  'cut link': { rule: 'quorum-port', apply: (lab, n, other) => lab.block(n, [other]) },
   partition: { rule: 'election-port', apply: (lab, n) => lab.block(n, THREE) },
   'no file descriptors': {
     rule: 'file-limit',
