@@ -1,6 +1,7 @@
 import { expect } from 'vitest';
 import type { Random } from '../../../src/base/random';
 import { UserError } from '../../../src/base/userError';
+import { isDisplayedTime } from '../../../src/domain/common/time';
 import { formatZxid } from '../../../src/domain/znodes/format';
 import { FolderProblems } from '../../../src/sandbox/history/findings';
 import type { Gap } from '../../../src/sandbox/history/gaps';
@@ -103,11 +104,14 @@ function pickMoments(ledger: readonly LedgerEntry[], random: Random, count: numb
   const moments = ledger.flatMap(({ zxid, quiet: [from, until] = [0, 0] }, index) => {
     // The zxid before the next write may be a session's, or name no committed transaction at all.
     const next = BigInt(ledger[index + 1]?.zxid ?? BigInt(zxid) + 1n);
+    const times = until > from ? [from + random.below(until - from), until - 1] : [];
     const choices: Moment['at'][] = [
       { zxid: BigInt(zxid) },
       { zxid: next - 1n },
       { zxid: BigInt(zxid) + BigInt(next > BigInt(zxid) + 1n) },
-      ...(until > from ? [{ time: from + random.below(until - from) }, { time: until - 1 }] : []),
+      // A second's last millisecond is what a user means by that whole second. It may therefore
+      // lead to the last state before a gap that begins in that second.
+      ...times.filter((time) => !isDisplayedTime(time, time)).map((time) => ({ time })),
     ];
     const isPause = next > BigInt(zxid) + 1n;
     return choices.map((at) => ({ index, at, rank: random.next() - Number(isPause) }));
