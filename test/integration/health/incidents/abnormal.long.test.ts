@@ -2,8 +2,10 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { ReportJson } from '../../../../src/domain/findings/reportText';
+import { REJOINS } from '../../../../src/domain/findings/thresholds';
 import { ClientReader } from '../../../../src/services/operations/balance/clientReader';
 import { measureTop } from '../../../../src/services/operations/balance/top';
+import { fourLetterWord } from '../../../tools/zookeeper/fourLetterWord.mjs';
 import { bytes, path, until } from '../../engineSupport';
 import { zkw } from '../../zkwProcess';
 import { startServers, watch } from './scene';
@@ -41,6 +43,25 @@ test('reports quotas, but not one election', async () => {
     90_000,
   );
   expect(health.find('recently-started')).toBeUndefined();
+});
+
+test('reports a follower that keeps rejoining its leader', async () => {
+  const { ensemble, leader, follower } = await startServers({});
+  const health = await watch(ensemble.connectString);
+  const hasFollowers = (count: number) => async (): Promise<boolean> =>
+    (await fourLetterWord('127.0.0.1', leader.port, 'mntr')).includes(
+      `zk_synced_followers\t${count}`,
+    );
+  for (let rejoins = 0; rejoins < REJOINS; rejoins++) {
+    await health.samples(2);
+    follower.freeze();
+    await until('the leader has dropped it', hasFollowers(1), 60_000);
+    follower.resume();
+    await until('it has rejoined', hasFollowers(2), 60_000);
+  }
+
+  const { title } = await health.waitFor('recently-started', 'warning');
+  expect(title).toBe(`Server ${follower.id} left and rejoined the quorum repeatedly`);
 });
 
 test('reports a majority that lost its data, and a broken epoch file', async () => {

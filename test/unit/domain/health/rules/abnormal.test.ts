@@ -56,11 +56,17 @@ describe('recently-started', () => {
     ['two rejoins', [5, 6, 7, 7], []],
     ['a restart or a reset', [9, 9, 1, 1], []],
   ])('judges %s of one server', (_, joins, titles) => {
-    const observations = withValues((index, id) => ({
-      uptime: DAY_MS,
-      ...joined(id === 2 ? (joins[index] ?? 0) : 1),
-    }));
+    const observations = withValues((index, id) =>
+      id === 2 ? { uptime: 500, ...joined(joins[index] ?? 0) } : { uptime: DAY_MS, ...joined(1) },
+    );
     expect(titlesOf(observations)).toEqual(titles);
+  });
+
+  it('does not take the servers behind a load balancer for one that keeps rejoining', () => {
+    const observations = observeThree(8, (index, id) => ({
+      values: { uptime: 20_000 + 2_000 * index, ...joined(id === 2 && index % 2 ? 2 : 1) },
+    }));
+    expect(titlesOf(observations)).toEqual([]);
   });
 
   it.each([
