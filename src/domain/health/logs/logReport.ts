@@ -56,8 +56,8 @@ interface ReportedMatch extends LogMatch {
   readonly ending: LogEnding;
   /** Whether it is the likeliest reason why its program fails. */
   readonly isFailureCause: boolean;
-  /** Whether it is only information, because the live check shows that it does no harm. */
-  readonly isNote: boolean | undefined;
+  /** Whether it is only information, because the live check or the log shows that it does no harm. */
+  readonly isNote: boolean;
 }
 
 /**
@@ -123,12 +123,10 @@ function selectReportedMatches(
       const isSideEffect = endsOnRecovery(message) && (isServer || (hasOutage && isSymptom(match)));
       if (!isFailureCause && isSideEffect) return [];
 
-      const isNote =
-        live &&
-        isServer &&
-        !isFailureCause &&
-        !isLasting(message) &&
-        !isRefusingClients(match, live.now);
+      const isHarmless = live
+        ? !isLasting(message) && !isRefusingClients(match, live.now)
+        : ending.isWorking && isBriefLag(match);
+      const isNote = isServer && !isFailureCause && isHarmless;
       return { ...match, ending, isFailureCause, isNote };
     }),
   );
@@ -157,7 +155,7 @@ function describeMatches(matches: readonly ReportedMatch[], live: LiveReport | u
   const messageFindings = groups.map((group) => {
     const endings = group.map(({ ending }) => ending);
     const finding = describeLogMessage(group, endings);
-    return live && group[0].isNote ? toNote(finding, live.now) : finding;
+    return group[0].isNote ? toNote(finding, live?.now) : finding;
   });
 
   const blocksQuorum = ({ isFailureCause, isForeign, ending }: ReportedMatch): boolean =>
@@ -228,30 +226,30 @@ function isFailingMember({ server, cause }: LogEnding, live: LiveReport | undefi
   return !server || presenceOf(server, sample).sign !== 'closedPort';
 }
 
+/** Whether a server refused clients with a newer zxid only briefly, as it may after an election. */
+const isBriefLag = ({ message, count, firstAt = 0, lastAt = 0 }: LogMatch): boolean =>
+  message.rule === 'client-ahead' && (count < SUSTAINED_SAMPLES || lastAt - firstAt < LAG_MS);
+
 /**
  * Whether a working server still refuses clients, which often only its log shows. Refused clients
  * retry about once a second, unless their request was too large.
  */
-function isRefusingClients(
-  { message: { rule }, count, firstAt = 0, lastAt = 0 }: LogMatch,
-  now: number,
-): boolean {
-  const isRepeated = count >= SUSTAINED_SAMPLES;
+function isRefusingClients(match: LogMatch, now: number): boolean {
+  const { message, count, lastAt = 0 } = match;
+  // Our own client soon starts a new session, so its refusals end.
+  if (message.rule === 'client-ahead') return !isBriefLag(match) && isRecent(lastAt, now, QUIET_MS);
+
   const isOngoing = isRecent(lastAt, now, CLAIM_MS);
-
-  // A lagging server refuses clients only briefly, and our own client soon starts a new session.
-  if (rule === 'client-ahead') {
-    return isRepeated && lastAt - firstAt >= LAG_MS && isRecent(lastAt, now, QUIET_MS);
-  }
-
-  if (rule === 'oversized') return isRepeated || isOngoing;
-  return rule === 'connection-limit' && isOngoing;
+  if (message.rule === 'oversized') return count >= SUSTAINED_SAMPLES || isOngoing;
+  return message.rule === 'connection-limit' && isOngoing;
 }
 
 /** Lowers a finding to information, and marks it as past if its message is no longer logged. */
-function toNote(finding: Finding, now: number): Finding {
+function toNote(finding: Finding, now: number | undefined): Finding {
   const { at, title } = finding;
-  if (at === undefined || isRecent(at, now, QUIET_MS)) return { ...finding, severity: 'info' };
+  if (at === undefined || now === undefined || isRecent(at, now, QUIET_MS)) {
+    return { ...finding, severity: 'info' };
+  }
 
   const pastTitle = l10n.t('Earlier ({0}): {1}', formatTime(at, now), title);
   return { ...finding, severity: 'info', title: pastTitle };

@@ -15,6 +15,8 @@ const EXITED =
   '20 WARN Unexpected exception\na.EndOfStreamException: Unable to read additional data from client, session = 0x1';
 const EXPIRED = times(6, '9 INFO Expiring session 0x1');
 const OUT_OF_MEMORY = 'ERROR java.lang.OutOfMemoryError: Java heap space';
+const refused = (ago: number): string =>
+  `${ago} INFO Refusing session request as it has seen zxid 0x9`;
 
 describe('a log alone', () => {
   it('says what is empty, since that can be the headline', () => {
@@ -32,6 +34,8 @@ describe('a log alone', () => {
     ['unknown', 'a server that is starting', [...run(60), start(30)]],
     ['unknown', 'harmless lines only', ['9 WARN Connection broken for id 2, my id = 1']],
     ['unknown', 'a clean exit', [...run(60), '9 INFO Exiting JVM with code 0']],
+    ['unknown', 'a brief lag behind its clients', [...run(60), ...[9, 9, 8].map(refused)]],
+    ['error', 'a lasting lag behind its clients', [...run(60), ...[40, 20, 2].map(refused)]],
     ['error', 'a failure in the last run', [...run(60), `9 ${OUT_OF_MEMORY}`]],
   ])('is %s after %s', (verdict, _, entries) => {
     expect(verdictOf(explain(serverLog(...entries)))).toBe(verdict);
@@ -348,9 +352,7 @@ describe('with a connection', () => {
     [[], [3, 2, 2]],
     [[], [320, 310, 300]],
   ])('finds %j if clients that are ahead were refused %j seconds ago', (expected, ages) => {
-    const entries = ages.map(
-      (ago) => `${ago} INFO Refusing session request as it has seen zxid 0x9`,
-    );
+    const entries = ages.map(refused);
     expect(problems(check(serverLog(...run(600), ...entries)))).toEqual(expected);
   });
 
@@ -359,9 +361,7 @@ describe('with a connection', () => {
     [[], [60, 50, 40]],
     [['error client-ahead'], [20, 10, 2]],
   ])('finds %j after data vanished, if a client was refused %j seconds ago', (expected, ages) => {
-    const entries = ages.map(
-      (ago) => `${ago} INFO Refusing session request as it has seen zxid 0x9`,
-    );
+    const entries = ages.map(refused);
     const vanished = { ...down, rule: 'data-vanished', severity: 'info', remedy: [] } as const;
     expect(problems(check(serverLog(...run(600), ...entries), [vanished]))).toEqual(expected);
   });
