@@ -112,6 +112,7 @@ export const FAULTS = {
   'other tickTime': { apply: (lab, n) => lab.start(n, { settings: { tickTime: 700 } }) },
   'emptied data': { apply: damage(empty) },
   'emptied majority': {
+    rule: 'epoch-behind',
     async apply(lab, n, other) {
       // A second epoch keeps the last good server from joining the new ensemble.
       await lab.start((await lab.byRole())[0]);
