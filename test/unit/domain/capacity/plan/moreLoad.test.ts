@@ -28,6 +28,15 @@ const NOT_LOAD = new Set([
   'pulsar.namespaces',
   'spring.services',
 ]);
+/**
+ * A `multi` request of a given size takes less heap if it has fewer, larger operations. So these
+ * inputs add load only to a plan without one.
+ */
+const OPERATION_SIZES = new Set([
+  'ownLoad.pathBytes',
+  'ownLoad.writeBytes',
+  'ownLoad.largestDataBytes',
+]);
 const WORKLOAD_INPUTS = {
   cache: ['getsPerSecond', 'setsPerSecond', 'items', 'itemBytes'],
   metadata: ['files', 'directories', 'concurrentClients', 'locksPerSecond'],
@@ -117,13 +126,16 @@ test.each([...APPLICATIONS, ...WORKLOADS])(
         fc.pre(base !== undefined);
         expect(listShrunk(order(others, ensemble), base), 'added').toEqual([]);
         for (const keys of [...singles, grows]) {
-          const raised = { ...load[name] };
+          const isSize = keys.some((key) => OPERATION_SIZES.has(`${name}.${key}`));
+          const start = { ...load[name], ...(isSize && { largestTransactionBytes: 0 }) };
+          const raised: Answers = { ...start };
           for (const [key, field] of fields) {
             if (keys.includes(key)) raised[key] = clamp(field, factor * (raised[key] ?? 0));
           }
 
+          const before = isSize ? order({ ...others, [name]: start }, ensemble) : base;
           const after = order({ ...others, [name]: raised }, ensemble);
-          expect(listShrunk(base, after), keys.join()).toEqual([]);
+          expect(listShrunk(before, after), keys.join()).toEqual([]);
         }
       },
     );
