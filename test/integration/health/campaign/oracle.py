@@ -26,16 +26,22 @@ def attempt(action):
 
 
 def ask_mode(host):
-    try:
-        with socket.create_connection((host, 2181), SECONDS) as link:
-            link.sendall(b'srvr')
-            reply = link.makefile().read()
-    except ConnectionRefusedError:
-        return 'down'
-    except OSError:
-        return 'silent'
-    mode = re.search(r'^Mode: (.*)', reply, re.M)
-    return mode[1] if mode else 'not serving' if reply else 'silent'
+    # A server that keeps failing to join closes all connections each time, and answers in between.
+    for _ in range(10):
+        try:
+            with socket.create_connection((host, 2181), SECONDS) as link:
+                link.sendall(b'srvr')
+                reply = link.makefile().read()
+        except ConnectionRefusedError:
+            return 'down'
+        except ConnectionError:
+            continue
+        except OSError:
+            break
+        if reply:
+            mode = re.search(r'^Mode: (.*)', reply, re.M)
+            return mode[1] if mode else 'not serving'
+    return 'silent'
 
 
 def write(host):
