@@ -42,7 +42,17 @@ function serversOf(load: PoolLoad): number {
   return isProblems(size) ? Infinity : size.servers;
 }
 
-const runs = { numRuns: effort(60, 300) };
+/** Shrinking this many fractions toward a step in the server count can take hours. */
+const runs = { numRuns: effort(60, 300), endOnFailure: true };
+
+/**
+ * Adds requests for the hottest key. Taking them from the other keys could lighten the busiest
+ * server, since a split key can spread more evenly than a ring with few points.
+ */
+function heatKey(load: PoolLoad): PoolLoad {
+  const hotShare = load.hotShare + 0.002;
+  return { ...load, hotShare, lambda: (load.lambda * (1 - load.hotShare)) / (1 - hotShare) };
+}
 
 /** Transformations that make a load more demanding, through more traffic or stricter goals. */
 const harder: readonly [string, (load: PoolLoad) => PoolLoad][] = [
@@ -60,7 +70,7 @@ const harder: readonly [string, (load: PoolLoad) => PoolLoad][] = [
     'less utilization allowed',
     (load) => ({ ...load, utilizationGoal: load.utilizationGoal / 1.3 }),
   ],
-  ['a hotter key', (load) => ({ ...load, hotShare: load.hotShare + 0.002 })],
+  ['a hotter key', heatKey],
 ];
 
 describe('pool sizing properties', () => {
