@@ -181,6 +181,13 @@ function score(lab: Lab, plan: Plan, route: Route, truth: Truth, checked: Checke
       const isOnlyLoop = alarms.length > 0 && alarms.every(isTrueLoop);
       if (isOnlyLoop && having('violated').length === 0) return 'right';
 
+      // A load balancer sends clients to that leader too, and its log may end on turning one away.
+      const hasQuietLeader = !entry && route !== 'all' && plan.variant['leaderServes'] === 'no';
+      const isOnlyRefusal =
+        alarms.length > 0 &&
+        alarms.every(({ system, rule }) => system === 'log' && rule === 'quorum-lost');
+      if (hasQuietLeader && isOnlyRefusal && having('violated').length === 0) return 'right';
+
       const said = new Set([...alarms.map(({ rule }) => rule), ...having('violated')]);
       return `wrong: a whole ensemble got ${[...said].join()}`;
     }

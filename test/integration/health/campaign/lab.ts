@@ -67,6 +67,7 @@ export interface Checked {
   readonly code: number;
   readonly claims: readonly { id: string; status: string; evidence: unknown }[];
   readonly findings: readonly {
+    system: string;
     rule: string;
     severity: string;
     title: string;
