@@ -226,8 +226,11 @@ function isFailingMember({ server, cause }: LogEnding, live: LiveReport | undefi
   return !server || presenceOf(server, sample).sign !== 'closedPort';
 }
 
-/** Whether a server refused clients with a newer zxid only briefly, as it may after an election. */
-const isBriefLag = ({ message, count, firstAt = 0, lastAt = 0 }: LogMatch): boolean =>
+/**
+ * Whether a server refused clients with a newer zxid only briefly, as it may after an election. A
+ * log without times can show that only by having few refusals.
+ */
+const isBriefLag = ({ message, count, firstAt = 0, lastAt = Infinity }: LogMatch): boolean =>
   message.rule === 'client-ahead' && (count < SUSTAINED_SAMPLES || lastAt - firstAt < LAG_MS);
 
 /**

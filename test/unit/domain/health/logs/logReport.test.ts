@@ -41,6 +41,12 @@ describe('a log alone', () => {
     expect(verdictOf(explain(serverLog(...entries)))).toBe(verdict);
   });
 
+  it('does not call a lag brief if the log has no times', () => {
+    const text = serverLog(...run(60), ...[9, 9, 8].map(refused));
+    const withoutTimes = text.replaceAll(/\d{4}-\d\d-\d\d[ T][\d:,.]+Z? ?/g, '');
+    expect(problems(explain(withoutTimes))).toEqual(['error client-ahead']);
+  });
+
   it.each([
     ['seccomp', 'error thread-denied', /seccomp.*EPERM/],
     ['client-timeout', 'warning sessions-expired', /GC pause/],
