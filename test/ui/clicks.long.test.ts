@@ -10,7 +10,6 @@ import type { Pane } from './support/pane';
 import { connect, local, openScene, type Scene } from './support/scene';
 import type { Workbench } from './support/workbench';
 
-/** Per kind of click and rate of change. */
 /** The number of clicks for each kind of click and each rate of change. */
 const CLICKS = Number(process.env['ZKW_CLICKS'] ?? 100);
 const ROUND_TRIP_MS = 40;
@@ -43,7 +42,7 @@ const observe = <T>(read: () => Promise<T>): Promise<T | undefined> =>
 
 /**
  * Clicks as a user does: once, at a point on the screen, without waiting for a quiet tree, and in a
- * window that doesn't protect its menus. Races inside VS Code remain, so `npm test` has no sample.
+ * window that doesn't protect the focus. Races inside VS Code remain, so `npm test` has no sample.
  */
 describe('clicks on a busy tree', { tags: 'clicks' }, () => {
   let scene: Scene;
@@ -61,7 +60,7 @@ describe('clicks on a busy tree', { tags: 'clicks' }, () => {
         link = await startProxy(server);
         return [{ ...local(link), id: 'twin', name: 'Twin' }, local(link)];
       },
-      protectsMenus: false,
+      protectsFocus: false,
       painted: false,
       viewport: { width: 1000, height: 1000 },
     });

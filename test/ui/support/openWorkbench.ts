@@ -15,12 +15,17 @@ import { Workbench } from './workbench';
 /**
  * Works around a race in VS Code 1.100 to 1.139. A tree view notices that it lost the focus only on
  * a timer, and a refresh that ends before then takes the focus back (`doRefresh` in `treeView.ts`).
- * That closes the menu or prompt that has just opened. On a busy machine, the gap exceeds 100 ms.
+ * That closes the menu or prompt that has just opened, or sends the keys meant for an editor to the
+ * tree. On a busy machine, the gap exceeds 100 ms. An extension can't call off a running refresh.
+ *
+ * So during that gap, only a key or a click may take the focus away from the element that has it.
  */
-const KEEP_FOCUS_IN_OVERLAYS = `addEventListener('focusout', ({ target: list, relatedTarget }) => {
+const KEEP_FOCUS_DURING_REFRESH = `addEventListener('focusout', ({ target: list }) => {
   if (!list.matches?.('.customview-tree .monaco-list')) return;
-  if (!relatedTarget?.closest('.context-view, .quick-input-widget, .monaco-dialog-box')) return;
-  list.focus = () => {};
+  list.focus = (options) => {
+    const isAllowed = window.event instanceof UIEvent || document.activeElement === document.body;
+    if (isAllowed) HTMLElement.prototype.focus.call(list, options);
+  };
   // The second timer runs after VS Code's.
   setTimeout(() => setTimeout(() => delete list.focus));
 }, true)`;
@@ -55,8 +60,8 @@ export interface OpenOptions {
   readonly deviceScaleFactor?: number;
   /** If false, the window is painted only for {@link Workbench.screenshot}. */
   readonly painted?: boolean;
-  /** If false, a tree's refresh can close a menu that is opening, as it can for users. */
-  readonly protectsMenus?: boolean;
+  /** If false, a tree's refresh can take back the focus that it has just lost, as it can for users. */
+  readonly protectsFocus?: boolean;
   /**
    * Display language for extensions, such as `zh-cn`. VS Code's own UI stays English without a
    * language pack.
@@ -106,7 +111,7 @@ export async function openWorkbench(options: OpenOptions = {}): Promise<Workbenc
     cleanups.push(closeWindow);
     // On a busy machine the extension host can start 20 s after the extension's icon appears.
     page.setDefaultTimeout(30_000);
-    if (options.protectsMenus ?? true) await page.addInitScript(KEEP_FOCUS_IN_OVERLAYS);
+    if (options.protectsFocus ?? true) await page.addInitScript(KEEP_FOCUS_DURING_REFRESH);
     if (options.initScript) await page.addInitScript(options.initScript);
 
     const language = JSON.stringify(options.language);
