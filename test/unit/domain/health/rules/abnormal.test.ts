@@ -69,6 +69,17 @@ describe('recently-started', () => {
     expect(titlesOf(observations)).toEqual([]);
   });
 
+  it('counts no rejoins at a known load balancer, even if its servers have just started', () => {
+    const { samples, details } = observeThree(8, (_, id) => ({
+      values: { uptime: 500, ...joined(id) },
+    }));
+    const balanced = samples.map((sample, index) => {
+      const picked = sample.members[index % 2] ?? expect.fail();
+      return { ...sample, members: [{ ...picked, address: 'lb', id: undefined, isShared: true }] };
+    });
+    expect(titlesOf({ samples: balanced, details })).toEqual([]);
+  });
+
   it.each([
     [1, []],
     [2, ['warning: 2 elections, although no server restarted']],
