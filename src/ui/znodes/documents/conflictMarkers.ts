@@ -56,15 +56,22 @@ export function findConflicts(text: string): Conflict[] {
 
 /** Replaces a conflict with the chosen lines. Returns `text` itself if the conflict is gone. */
 export function resolveConflict(text: string, conflict: Conflict, resolution: Resolution): string {
-  const { marked, mine, theirs } = conflict;
-  // A CodeLens lags behind the text, so its conflict may have moved.
-  const start = text.startsWith(marked, conflict.start) ? conflict.start : text.indexOf(marked);
-  if (start < 0) return text;
+  const current = findAgain(text, conflict);
+  if (!current) return text;
 
+  const { start, marked, mine, theirs } = current;
   const kept = { mine, theirs, both: mine + theirs }[resolution];
   const resolved = text.slice(0, start) + kept + text.slice(start + marked.length);
   // If the last marker ends the text, the value had no final newline.
   return marked.endsWith('\n') ? resolved : resolved.replace(/\r?\n$/, '');
+}
+
+/** A CodeLens lags behind the text, so its conflict may have been moved or edited since. */
+function findAgain(text: string, { start, marked }: Conflict): Conflict | undefined {
+  const conflicts = findConflicts(text);
+  const inPlace = conflicts.find((conflict) => conflict.start === start);
+  if (inPlace?.marked === marked) return inPlace;
+  return conflicts.find((conflict) => conflict.marked === marked) ?? inPlace;
 }
 
 /**
