@@ -275,7 +275,10 @@ export const keyboardFocus = (scene: () => Scene, link: () => Proxy) =>
         start: async () => {
           await menu('Copy');
           await workbench.statusItem(`copy ${folder()} into`).waitFor();
-          await menuHeld('Paste')();
+          // A refresh of `_keys` makes VS Code drop the rows below it, and Paste would then ask.
+          const parent = await workbench.rowByPath('Local', '_keys');
+          await hold();
+          await workbench.contextMenu(parent, 'Paste');
         },
         result: () => workbench.row(`f${count}-copy`),
         isAccepted: true,
