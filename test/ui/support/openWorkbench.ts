@@ -20,14 +20,20 @@ import { Workbench } from './workbench';
  *
  * So during that gap, only a key or a click may take the focus away from the element that has it.
  */
-const KEEP_FOCUS_DURING_REFRESH = `addEventListener('focusout', ({ target: list }) => {
-  if (!list.matches?.('.customview-tree .monaco-list')) return;
-  list.focus = (options) => {
-    const isAllowed = window.event instanceof UIEvent || document.activeElement === document.body;
-    if (isAllowed) HTMLElement.prototype.focus.call(list, options);
-  };
-  // The second timer runs after VS Code's.
-  setTimeout(() => setTimeout(() => delete list.focus));
+const KEEP_FOCUS_DURING_REFRESH = `addEventListener('focusout', ({ target }) => {
+  const view = target.closest?.('.tree-explorer-viewlet-tree-view');
+  if (!view) return;
+  // An empty tree focuses the view instead of its list.
+  for (const element of [view, ...view.querySelectorAll('.monaco-list')]) {
+    element.focus = (options) => {
+      const { activeElement, body } = document;
+      const isElsewhere = activeElement !== body && !view.contains(activeElement);
+      if (isElsewhere && !(window.event instanceof UIEvent)) return;
+      HTMLElement.prototype.focus.call(element, options);
+    };
+    // The second timer runs after VS Code's.
+    setTimeout(() => setTimeout(() => delete element.focus));
+  }
 }, true)`;
 
 const PROJECT = fileURLToPath(new URL('../../../', import.meta.url));
