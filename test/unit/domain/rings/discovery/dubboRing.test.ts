@@ -107,6 +107,13 @@ describe('the ring of Dubbo providers', () => {
     expect([program?.preset, basis?.kind]).toEqual([preset, kind]);
   });
 
+  // On Dubbo 3.3.6, a provider that was 200 ms slower kept its third of the calls without `actives`.
+  it('doesn’t promise that leastactive spares a slow provider', async () => {
+    const provider = 'loadbalance=leastactive';
+    const { basis } = await read(registry([provider, provider], 'release=3.3.0'));
+    expect(basis?.text).toContain('fewer calls only if “actives” is set');
+  });
+
   it.each([
     ['timestamp=-599000', 1],
     ['timestamp=-601000', 0],
