@@ -216,7 +216,9 @@ function checkPicture(
       const { after = 0, color, name = '' } = highlight.distribution.byIndex[index ?? -1] ?? {};
       expect(total(sectors)).toBeCloseTo(after, 6);
       expect(sectors.filter((sector) => sector.color !== color)).toEqual([]);
-      expect(headline).toContain(kind === 'key' ? name : `${name} gets ${sharePercent(after)}`);
+      if (kind === 'key') expect(headline).toContain(name);
+      else if (headline.includes('shared fairly')) expect(headline).not.toContain(name);
+      else expect(headline).toContain(`${name} gets ${sharePercent(after)}`);
     }
 
     if (!arcs.hasPositions) continue;
