@@ -47,6 +47,7 @@ const nginx = (method: string): Proxy => ({
   command: (file, directory) => ['nginx', '-p', directory, '-e', 'stderr', '-c', file],
 });
 
+/** @param hashType can go on with more lines */
 const haproxy = (hashType: string): Proxy => ({
   configure: (addresses, directory) =>
     [
@@ -78,7 +79,7 @@ interface RunningPool {
   /** The answer of `zkw` for the file that the proxy runs. */
   readonly answer: Answer;
   readonly kill: (address: string) => Promise<void>;
-  readonly measure: () => Promise<MeasuredLoad[]>;
+  readonly measure: (paths?: readonly string[]) => Promise<MeasuredLoad[]>;
 }
 
 /** nginx hashes the addresses, so free ports would make every run a different case. */
@@ -110,7 +111,7 @@ function withPool<T>(
         const readLog = () => readFile(join(directory, 'daemon.log'), 'utf8');
         if (proxy.ejection) await expect.poll(readLog).toContain(`${address} ${proxy.ejection}`);
       },
-      measure: () => sendLoad(front, backends, PATHS, REQUESTS),
+      measure: (paths = PATHS) => sendLoad(front, backends, paths, REQUESTS),
     };
     try {
       for (const backend of backends) await backend.listen();
@@ -178,4 +179,21 @@ it.each([
       expect(Math.max(...loads.flatMap((it) => it.queueLengths))).toBeLessThanOrEqual(SHORT_QUEUE);
     });
   }
+});
+
+it('names the line with which HAProxy spreads a hot key', async () => {
+  const paths = PATHS.map((path, i) => (i % 2 === 0 ? '/news' : path));
+  const addresses = listAddresses(SERVERS + 1);
+  const measurePeak = (proxy: Proxy): Promise<number> =>
+    withPool(
+      proxy,
+      addresses,
+      async ({ measure }) => findBusiest(await measure(paths)).utilization,
+    );
+
+  const plain = haproxy('consistent');
+  const files = { pool: plain.configure(addresses, '/run'), keys: paths.join('\n') };
+  const line = /For caches, “(.+?)”/.exec((await zkw('shares', files)).stdout)?.[1];
+  expect(await measurePeak(plain)).toBeGreaterThan(1);
+  expect(await measurePeak(haproxy(`consistent\n  ${line}`))).toBeLessThan(1);
 });

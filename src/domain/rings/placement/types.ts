@@ -97,6 +97,8 @@ export interface Preset {
     readonly hashes?: readonly { readonly line: string; readonly options: Options }[];
     /** A preset of the same program that hashes more of each key. */
     readonly replacement?: { readonly line: string; readonly preset: string };
+    /** The line that caps each server's load by passing requests on. We don't simulate it. */
+    readonly boundedLoads?: string;
   };
   /** The options with which the program's other presets keep hashing the same input. */
   readonly impliedOptions?: Options;
@@ -107,6 +109,8 @@ export interface Preset {
    * unused.
    */
   readonly names?: 'hashed' | 'logged';
+  /** Whether the program orders its servers by the length of their names, and then alphabetically. */
+  readonly sortsByName?: boolean;
   /** Why more keys than necessary can move when the servers change. */
   readonly instability?: Instability;
   /** For modulo placement, the ID of the same program's consistent hashing. */
