@@ -119,6 +119,7 @@ export const twemproxy: readonly Definition[] = [
       picture: 'buckets',
       tuning,
       instability: 'modulo',
+      sortsByName: true,
       consistentPreset: 'twemproxy-ketama',
       weighted: true,
       names: 'hashed',
