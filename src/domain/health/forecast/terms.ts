@@ -13,6 +13,9 @@ export interface Term {
 export const LEVEL: Term = { kind: 'level', penalty: 0, at: () => 1 };
 export const SLOPE: Term = { kind: 'slope', penalty: 4, at: (day) => day };
 
+/** Whether a term changes the slope, at once or gradually. */
+export const isTurn = ({ kind }: Term): boolean => kind === 'bend' || kind === 'curve';
+
 /** The days in which a curve grows, or levels off, by a factor of e. */
 const TIME_CONSTANTS = [4, 5, 6.5, 8, 10, 13, 16, 20, 26, 33, 45, 65, 90, 125, 180];
 /** Every run of one to three consecutive weekdays: weekends differ by country and time zone. */
