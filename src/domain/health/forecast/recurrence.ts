@@ -16,7 +16,7 @@ export interface Falls {
 }
 
 /** Events are alike if the smaller one has at least this share of the larger one's size. */
-const SIMILAR_SIZE = 0.3;
+export const SIMILAR_SIZE = 0.3;
 
 /** Finds falls that have happened at least twice. */
 export function findFalls(peaks: readonly DailyPeak[]): Falls | undefined {
