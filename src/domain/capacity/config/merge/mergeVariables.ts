@@ -5,10 +5,6 @@ import { isReason } from '../common/text';
 export const listVariables = (text: string): (readonly [string, string])[] =>
   [...text.matchAll(/^(\w+)=(.*)/gm)].map(([, key = '', value = '']) => [key, value]);
 
-/** Returns the line that sets a variable to the value with the recorded hash. */
-const findRecordedLine = (lines: readonly string[], key: string, hash: string | undefined) =>
-  lines.find((line) => line.startsWith(`${key}=`) && hashOf(line.slice(key.length + 1)) === hash);
-
 /** Returns the lines of a shell script that the user wrote or changed, without comments. */
 export function findOwnLines(text: string): string[] {
   const record = readRecord(text);
@@ -18,47 +14,116 @@ export function findOwnLines(text: string): string[] {
   return text.split(/\r\n?|\n/).filter((line) => !ours.delete(line) && !/^\s*#/.test(line));
 }
 
+/** A line of a script, together with the `# [plan]` comments right above it, which explain it. */
+interface Entry {
+  reasons: readonly string[];
+  line: string;
+}
+
+interface Script {
+  readonly entries: Entry[];
+  /** The `# [plan]` comments at the very end, whose line has been deleted. */
+  orphanedReasons: readonly string[];
+}
+
+/** A variable as the plan would write it. */
+interface PlannedVariable extends Readonly<Entry> {
+  readonly key: string;
+  readonly value: string;
+}
+
 /**
- * Merges the generated variables in `text` into the shell script `now`. A line is replaced only if
- * it is as the plan wrote it. A variable that the user sets is not added, except that a handwritten
- * script gets those that build on the user's value. Those in `withheld` are never added.
+ * Merges the generated variables in `text` into the shell script `now`. Each of them meets one of
+ * three cases:
+ *
+ * - The script has the line that the plan wrote last time, so that line is replaced.
+ * - The script lacks the variable, so it is added, unless it is in `withheld`. A handwritten script
+ *   also gets a variable that it already sets, if our line builds on that value, as `A="-x $A"` does.
+ * - The user has set the variable, so their line stays. Only our comments above it are renewed.
+ *
+ * The script's *record* tells our lines from the user's. It is a comment with the hashes of the
+ * values that the plan wrote, and a handwritten script has none.
  */
 export function mergeVariables(now: string, text: string, withheld: readonly string[]): string {
   const record = readRecord(now);
-  const lines = now.replace(/\n$/, '').split('\n');
-  const fresh = text.split('\n');
+  const script = parseScript(now);
   const written: [string, string][] = [];
-  const startOf = (all: readonly string[], at: number): number =>
-    all.slice(0, at).findLastIndex((line) => !isReason(line)) + 1;
-  // Later variables use earlier ones, so a missing one goes above those that follow it.
-  let next = lines.length;
-  for (const [key, value] of listVariables(text).reverse()) {
-    const source = fresh.indexOf(`${key}=${value}`);
-    const entry = fresh.slice(startOf(fresh, source), source + 1);
-    const old = findRecordedLine(lines, key, record?.get(key));
-    const explained = lines.findIndex((line, at) => line === old && isReason(lines[at - 1] ?? ''));
-    const ours = explained < 0 && old !== undefined ? lines.indexOf(old) : explained;
-    const assignment = new RegExp(`^[^#]*\\b${key}=`);
-    const theirs = lines.findIndex((line) => assignment.test(line));
-    const isMissing = theirs < 0 && !withheld.includes(key);
-    if (ours >= 0) {
-      next = startOf(lines, ours);
-      lines.splice(next, ours + 1 - next, ...entry);
-    } else if (isMissing || (record === undefined && value.includes(`$${key}`))) {
-      const end = next;
-      next = startOf(lines, end);
-      lines.splice(next, end - next, ...entry);
-    } else {
-      if (isReason(lines[theirs - 1] ?? '')) {
-        next = startOf(lines, theirs);
-        lines.splice(next, theirs - next, ...entry.slice(0, -1));
-      }
-
-      continue;
+  // Later variables use earlier ones, so a missing one must go above those that follow it. Working
+  // from the last to the first, we always know which entry that is.
+  let following: Entry | undefined;
+  for (const { key, value, reasons, line } of listPlannedVariables(text).reverse()) {
+    const ours = findRecordedEntry(script, key, record?.get(key));
+    const theirs = findAssignment(script, key);
+    const isMissing = !theirs && !withheld.includes(key);
+    const extendsHandwritten = record === undefined && value.includes(`$${key}`);
+    if (ours) {
+      ours.reasons = reasons;
+      ours.line = line;
+      following = ours;
+      written.unshift([key, value]);
+    } else if (isMissing || extendsHandwritten) {
+      const added = { reasons, line };
+      insertAbove(script, following, added);
+      following = added;
+      written.unshift([key, value]);
+    } else if (theirs && isExplained(theirs)) {
+      theirs.reasons = reasons;
+      following = theirs;
     }
-
-    written.unshift([key, value]);
   }
 
-  return withRecord(`${lines.join('\n')}\n`, written);
+  return withRecord(formatScript(script), written);
+}
+
+function parseScript(text: string): Script {
+  const entries: Entry[] = [];
+  const reasons: string[] = [];
+  for (const line of text.replace(/\n$/, '').split('\n')) {
+    if (isReason(line)) reasons.push(line);
+    else entries.push({ reasons: reasons.splice(0), line });
+  }
+
+  return { entries, orphanedReasons: reasons };
+}
+
+function formatScript({ entries, orphanedReasons }: Script): string {
+  const lines = entries.flatMap(({ reasons, line }) => [...reasons, line]);
+  return `${[...lines, ...orphanedReasons].join('\n')}\n`;
+}
+
+const listPlannedVariables = (text: string): PlannedVariable[] =>
+  parseScript(text).entries.flatMap((entry) =>
+    listVariables(entry.line).map(([key, value]) => ({ ...entry, key, value })),
+  );
+
+const isExplained = ({ reasons }: Entry): boolean => reasons.length > 0;
+
+/** Finds the entry that sets a variable to the value with the recorded hash. */
+function findRecordedEntry(
+  { entries }: Script,
+  key: string,
+  hash: string | undefined,
+): Entry | undefined {
+  const start = `${key}=`;
+  const copies = entries.filter(
+    ({ line }) => line.startsWith(start) && hashOf(line.slice(start.length)) === hash,
+  );
+  // If the user has copied our line, the original is the one that still has our comments.
+  return copies.find(isExplained) ?? copies[0];
+}
+
+/** Finds the first entry that sets a variable in any way, such as after `export` or inside `if`. */
+function findAssignment({ entries }: Script, key: string): Entry | undefined {
+  const assignment = new RegExp(`^[^#]*\\b${key}=`);
+  return entries.find(({ line }) => assignment.test(line));
+}
+
+/** Without a following entry, the new one goes last, and its comments replace any orphaned ones. */
+function insertAbove(script: Script, following: Entry | undefined, added: Entry): void {
+  if (following) {
+    script.entries.splice(script.entries.indexOf(following), 0, added);
+  } else {
+    script.entries.push(added);
+    script.orphanedReasons = [];
+  }
 }
