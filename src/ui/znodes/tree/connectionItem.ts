@@ -30,6 +30,7 @@ export function renderFolder(node: FolderNode): vscode.TreeItem {
   return item;
 }
 
+/** Renders a connection. It has no session while it is closed, and a click then connects it. */
 export function renderConnection(
   node: ConnectionNode,
   session: Session | undefined,
@@ -38,42 +39,102 @@ export function renderConnection(
 ): vscode.TreeItem {
   const { profile } = node;
   const { None, Collapsed } = vscode.TreeItemCollapsibleState;
-  const state = session?.client.state;
-  const pausedSince = session?.cache.live.pausedSince;
-  const isBrowsable = session?.hasConnected === true;
-  const item = new vscode.TreeItem(displayName(profile.name), isBrowsable ? Collapsed : None);
-  const isSandbox = profile.origin === 'sandbox';
-  const isPast = profile.origin === 'dataFolder' && state?.kind === 'connected';
-  const chroot = displayName(chrootOf(profile.connectString));
-  // The icon says that it is connected, and those words would push the address out of view.
-  const isConnected = state?.kind === 'connected' && !state.readOnly;
-  const status = isConnected ? state.server + chroot : describeState(state, chroot);
-  // A sandbox's address only matters to other programs, so it is left to the tooltip.
-  const texts = [
-    ...(isPast ? [] : [isSandbox && state ? describeStateBriefly(state) : status]),
-    ...describeBranch(branch),
-  ];
-  if (pausedSince !== undefined) {
-    texts.unshift(l10n.t('paused, stale since {0}', describeTime(pausedSince)));
-  }
-
-  if (profile.readOnly && !isPast) texts.unshift(l10n.t('read-only'));
-
-  const source = profile.inherited?.production ?? profile.inherited?.readOnly;
-  if (source !== undefined) texts.unshift(l10n.t('same ensemble as {0}', displayName(source)));
-  if (profile.production) texts.unshift(l10n.t('production'));
-  if (profile.origin === 'workspace') texts.unshift(l10n.t('workspace'));
-  if (isSandbox) texts.unshift(l10n.t('simulated'));
-  if (profile.pointInTime !== undefined) texts.unshift(profile.pointInTime);
-  if (!profile.readOnly && !profile.keepUndo) texts.push(l10n.t('undo off'));
+  const row = readRow(node, session);
+  const item = new vscode.TreeItem(displayName(profile.name), row.isBrowsable ? Collapsed : None);
   item.id = idOf(node);
   item.resourceUri = connectionUri(profile.id);
-  item.description = texts.join(' · ');
+  item.description = describeRow(row, branch);
+  item.iconPath = chooseRowIcon(row);
+  item.contextValue = encodeMenuContext(row, session, branch);
+  if (!session) item.command = { command: Commands.treeOpenItem, title: l10n.t('Connect') };
+
+  // A screen reader doesn't get the icon or the mark, so the row's name says what they show.
+  const [finding] = mark?.findings ?? [];
+  return nameRow(item, [
+    ...(row.isConnected && !row.isSandbox && !row.isPast ? [l10n.t('connected')] : []),
+    ...(finding ? [finding.title] : []),
+  ]);
+}
+
+/** The facts that several parts of a connection's row depend on. */
+interface ConnectionRow {
+  readonly profile: ConnectionNode['profile'];
+  readonly state: ConnectionState | undefined;
+  /** When live updates were paused, if they are. */
+  readonly pausedSince: number | undefined;
+  readonly isBrowsable: boolean;
+  /** False if the server is in read-only mode, which the row must spell out. */
+  readonly isConnected: boolean;
+  readonly isSandbox: boolean;
+  /** Whether it shows a past state from a data folder. */
+  readonly isPast: boolean;
+}
+
+function readRow({ profile }: ConnectionNode, session: Session | undefined): ConnectionRow {
+  const state = session?.client.state;
+  return {
+    profile,
+    state,
+    pausedSince: session?.cache.live.pausedSince,
+    isBrowsable: session?.hasConnected === true,
+    isConnected: state?.kind === 'connected' && !state.readOnly,
+    isSandbox: profile.origin === 'sandbox',
+    isPast: profile.origin === 'dataFolder' && state?.kind === 'connected',
+  };
+}
+
+/** Returns the text after the name. A narrow view cuts off its end, so the labels come first. */
+function describeRow(row: ConnectionRow, branch: BranchState): string {
+  const { profile } = row;
+  const texts = listLabels(row);
+  if (!row.isPast) texts.push(describeStatus(row));
+  texts.push(...describeBranch(branch));
+  if (!profile.readOnly && !profile.keepUndo) texts.push(l10n.t('undo off'));
+  return texts.join(' · ');
+}
+
+/** Lists what sets a connection apart from an ordinary, live and writable one. */
+function listLabels({ profile, pausedSince, isSandbox, isPast }: ConnectionRow): string[] {
+  const source = profile.inherited?.production ?? profile.inherited?.readOnly;
+  const labels: string[] = [];
+  if (profile.pointInTime !== undefined) labels.push(profile.pointInTime);
+  if (isSandbox) labels.push(l10n.t('simulated'));
+  if (profile.origin === 'workspace') labels.push(l10n.t('workspace'));
+  if (profile.production) labels.push(l10n.t('production'));
+  if (source !== undefined) labels.push(l10n.t('same ensemble as {0}', displayName(source)));
+  if (profile.readOnly && !isPast) labels.push(l10n.t('read-only'));
+  if (pausedSince !== undefined) {
+    labels.push(l10n.t('paused, stale since {0}', describeTime(pausedSince)));
+  }
+
+  return labels;
+}
+
+function describeStatus({ profile, state, isConnected, isSandbox }: ConnectionRow): string {
+  // A sandbox's address only matters to other programs, so it is left to the tooltip.
+  if (isSandbox && state) return describeStateBriefly(state);
+
+  const chroot = displayName(chrootOf(profile.connectString));
+  // The icon says that it is connected, and those words would push the address out of view.
+  if (isConnected && state?.kind === 'connected') return state.server + chroot;
+  return describeState(state, chroot);
+}
+
+/** The icon shows the state, in the connection's own color if it has one. */
+function chooseRowIcon({ profile, state, pausedSince, isPast }: ConnectionRow): vscode.ThemeIcon {
   const { id, color } = isPast
     ? new vscode.ThemeIcon('history')
     : getIcon(state?.kind, pausedSince !== undefined);
-  item.iconPath = new vscode.ThemeIcon(id, getConnectionColor(profile) ?? color);
-  item.contextValue = contextValue('connection', {
+  return new vscode.ThemeIcon(id, getConnectionColor(profile) ?? color);
+}
+
+/** Returns the flags that decide which menu items and buttons the row gets. */
+function encodeMenuContext(
+  { profile, state, pausedSince, isBrowsable, isSandbox }: ConnectionRow,
+  session: Session | undefined,
+  branch: BranchState,
+): string {
+  return contextValue('connection', {
     open: session !== undefined,
     closed: session === undefined,
     browsable: isBrowsable,
@@ -84,15 +145,8 @@ export function renderConnection(
     sandbox: isSandbox,
     dataFolder: profile.origin === 'dataFolder',
     user: profile.origin === 'user',
-    writable: isBrowsable && session.writer.refusal === undefined,
+    writable: isBrowsable && session?.writer.refusal === undefined,
   });
-  if (!session) item.command = { command: Commands.treeOpenItem, title: l10n.t('Connect') };
-
-  const [finding] = mark?.findings ?? [];
-  return nameRow(item, [
-    ...(isConnected && !isSandbox && !isPast ? [l10n.t('connected')] : []),
-    ...(finding ? [finding.title] : []),
-  ]);
 }
 
 /** Builds a plain-text tooltip with the details that don't fit in the tree item. */
