@@ -1,11 +1,12 @@
 import { isWithin, parentPath, ROOT, SYSTEM, type ZPath } from '../../../../domain/znodes/path';
+import type { ZnodeStat } from '../../../../domain/znodes/stat';
 import type { ZkReader } from '../../../../zk/api/client';
 import { isMasked } from '../../../../zk/api/permission';
 import { readPresence } from '../../../../zk/api/presence';
 import type { RateLimiter } from '../../../../zk/api/rateLimiter';
 import { NULL_DATA } from '../../../../zk/wire/nullData';
 import { rebasePath } from '../../subtree/copyPaths';
-import type { Difference } from '../../subtree/difference';
+import type { Difference, TreeZnode } from '../../subtree/difference';
 import type { ChangePlan, CreateDraft, UpdateDraft, Refusal } from '../changePlan';
 import { applyChanges } from '../changeSet';
 import { draftDeletes, groupByDepth, type DeleteCandidate } from '../levels';
@@ -48,54 +49,14 @@ export async function planSync(
   const absent: DeleteCandidate[] = [];
   // These are not in `refused` yet, because their values and children are still written.
   const unwritableAcls: Refusal[] = [];
-  for (const { path: below, left, right, data, acl, kind, isUnsure } of differences) {
-    const path = rebasePath(below, ROOT, top);
-    if (isServerManaged(path)) {
-      // Sources normally lack these znodes, so their absence doesn't mean that they should be
-      // deleted.
-      if (left) refused.push({ path, why: 'system' });
-      continue;
-    }
-
-    if (outdated?.has(below)) refused.push({ path, why: 'changed' });
-    else if (kind || right?.isEphemeral) refused.push({ path, why: 'ephemeral' });
-    else if (!right) {
-      if (!left || (left.isClosed && !left.data)) refused.push({ path, why: 'unknown' });
-      else {
-        const { data: value = NULL_DATA, acl: sourceAcl, nextSequence, lostOriginals } = left;
-        creates.push({
-          path,
-          data: value,
-          rawInput: left.isRawInput ? value : undefined,
-          sourceAcl,
-          nextSequence,
-          lostOriginals,
-          mode: PERSISTENT,
-        });
-      }
-    } else if (!right.stat) refused.push({ path, why: 'noPermission' });
-    else if (left) {
-      // A masked source would lock its users out, and a masked target denies us the admin permission.
-      const keepsAcl = acl && (isMasked(left.acl ?? []) || isMasked(right.acl ?? []));
-      if (keepsAcl) unwritableAcls.push({ path, why: 'maskedAcl' });
-      if (keepsAcl && !data) continue;
-      updates.push({
-        path,
-        expected: right.stat,
-        ...(data && {
-          data: left.data,
-          rawInput: left.isRawInput ? left.data : undefined,
-          currentData: right.data,
-          lostOriginals: left.lostOriginals,
-        }),
-        ...(acl && !keepsAcl && { acl: left.acl }),
-        sourceAcl: left.acl,
-        currentAcl: right.acl,
-        journaledBytes: data ? right.stat.dataLength + (left.data?.length ?? 0) : 0,
-      });
-    } else if (isUnsure) refused.push({ path, why: 'unknown' });
-    else if (!right.data) refused.push({ path, why: 'noPermission' });
-    else absent.push({ path, stat: right.stat, acl: right.acl });
+  for (const difference of differences) {
+    const path = rebasePath(difference.path, ROOT, top);
+    const step = chooseStep(path, difference, outdated?.has(difference.path) === true);
+    if (step.refusal) refused.push({ path, why: step.refusal });
+    if (step.create) creates.push(step.create);
+    if (step.update) updates.push(step.update);
+    if (step.delete) absent.push(step.delete);
+    if (step.keepsAcl) unwritableAcls.push({ path, why: 'maskedAcl' });
   }
 
   const allCreates = await withParents(client, rateLimiter, creates, refused);
@@ -112,7 +73,74 @@ export async function planSync(
   };
 }
 
+/** What a sync does about one difference. It is empty if there is nothing to do or to report. */
+interface SyncStep {
+  readonly refusal?: Refusal['why'];
+  readonly create?: CreateDraft;
+  readonly update?: UpdateDraft;
+  readonly delete?: DeleteCandidate;
+  /** Whether the ACL differs but can't be written. The value may still be updated. */
+  readonly keepsAcl?: boolean;
+}
+
+/** @param path the znode's full path on the right side */
+function chooseStep(path: ZPath, difference: Difference, isOutdated: boolean): SyncStep {
+  const { left, right, kind: isOneEphemeral, isUnsure } = difference;
+  // Sources normally lack these znodes, so their absence doesn't mean that they should be deleted.
+  if (isServerManaged(path)) return left ? { refusal: 'system' } : {};
+  if (isOutdated) return { refusal: 'changed' };
+  if (isOneEphemeral || right?.isEphemeral) return { refusal: 'ephemeral' };
+
+  if (!right) return chooseCreate(path, left);
+  if (!right.stat) return { refusal: 'noPermission' };
+  if (left) return chooseUpdate(path, difference, left, { ...right, stat: right.stat });
+
+  // Only the right side has the znode, as far as we know.
+  if (isUnsure) return { refusal: 'unknown' };
+  if (!right.data) return { refusal: 'noPermission' };
+  return { delete: { path, stat: right.stat, acl: right.acl } };
+}
+
 const PERSISTENT = { kind: 'persistent' } as const;
+
+/** Copies a znode that the right side lacks, unless its value couldn't be read. */
+function chooseCreate(path: ZPath, left: TreeZnode | undefined): SyncStep {
+  if (!left || (left.isClosed && !left.data)) return { refusal: 'unknown' };
+
+  const { data = NULL_DATA, acl: sourceAcl, nextSequence, lostOriginals } = left;
+  const rawInput = left.isRawInput ? data : undefined;
+  return {
+    create: { path, data, rawInput, sourceAcl, nextSequence, lostOriginals, mode: PERSISTENT },
+  };
+}
+
+/** Writes whichever of the value and the ACL differs, for a znode that both sides have. */
+function chooseUpdate(
+  path: ZPath,
+  differs: Pick<Difference, 'data' | 'acl'>,
+  left: TreeZnode,
+  right: TreeZnode & { readonly stat: ZnodeStat },
+): SyncStep {
+  // A masked source would lock its users out, and a masked target denies us the admin permission.
+  const keepsAcl = differs.acl && (isMasked(left.acl ?? []) || isMasked(right.acl ?? []));
+  if (keepsAcl && !differs.data) return { keepsAcl };
+
+  const update: UpdateDraft = {
+    path,
+    expected: right.stat,
+    ...(differs.data && {
+      data: left.data,
+      rawInput: left.isRawInput ? left.data : undefined,
+      currentData: right.data,
+      lostOriginals: left.lostOriginals,
+    }),
+    ...(differs.acl && !keepsAcl && { acl: left.acl }),
+    sourceAcl: left.acl,
+    currentAcl: right.acl,
+    journaledBytes: differs.data ? right.stat.dataLength + (left.data?.length ?? 0) : 0,
+  };
+  return { update, keepsAcl };
+}
 
 /** Adds drafts for missing ancestors, and sorts parents first. */
 async function withParents(
