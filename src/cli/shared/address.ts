@@ -107,36 +107,61 @@ export async function readAddress(
 
   const [connection, suffix = ''] = await splitSuffix(address);
   const top = suffix.replace(/\/+$/, '');
-  const required = specs.filter(
-    (spec) =>
-      !(spec.optional ?? spec.default) || spec.requiredBy?.some((name) => options.includes(name)),
-  );
-  if (suffix && rest.length === 0 && required.length === 0) {
+  const requiredCount = specs.filter((spec) => isRequired(spec, options)).length;
+  if (suffix && rest.length === 0 && requiredCount === 0) {
     return top ? [connection, top] : [connection];
   }
 
+  // From here on, a suffix is a chroot. If the user seems to have meant a path, we don't act on
+  // that guess, but show the command line that says so.
   if (top && path.variadic) rejectFullPaths(rest, connection, top);
 
-  const hasRoom = rest.length < specs.length || next?.variadic;
-  const isMissing =
-    top && (rest.length < required.length || (hasRoom && !rest[0]?.startsWith('/')));
-  const corrected = isMissing ? [connection, suffix, ...rest] : [...words];
-  if (next?.name === 'target' && corrected.length === 3) {
-    const [other, target] = await splitSuffix(corrected[2] ?? '');
-    if (target && other === corrected[0]) corrected[2] = target;
-    else if (
-      target &&
-      next.variadic &&
-      (other.includes(':') || (await findSavedConnection(other)))
-    ) {
-      corrected.splice(2, 1, other, target);
-    }
-  }
-
+  const isSuffixPath = top !== '' && lacksPath(rest, specs, requiredCount);
+  const withPath = isSuffixPath ? [connection, suffix, ...rest] : words;
+  const corrected = next?.name === 'target' ? await separateTarget(withPath, next) : withPath;
   if (corrected.every((word, index) => word === words[index])) return words;
   throw new UsageError(
     l10n.t('Missing <path>, which is a separate argument here: {0}', await format(corrected)),
   );
+}
+
+function isRequired(spec: ArgumentSpec, options: readonly string[]): boolean {
+  const isOptional = spec.optional ?? spec.default;
+  return !isOptional || spec.requiredBy?.some((name) => options.includes(name)) === true;
+}
+
+/** Whether the words after the address are too few, or leave room for a path and begin with none. */
+function lacksPath(
+  rest: readonly string[],
+  specs: readonly ArgumentSpec[],
+  requiredCount: number,
+): boolean {
+  if (rest.length < requiredCount) return true;
+
+  const [, afterPath] = specs;
+  const hasRoom = rest.length < specs.length || afterPath?.variadic === true;
+  return hasRoom && !rest[0]?.startsWith('/');
+}
+
+/**
+ * Corrects a target that is written with its connection, as in `cp prod /a prod/b`. The source's
+ * own connection is dropped, and another one becomes a word of its own, if the command takes one.
+ * @param words the connection, the path and the target. Any other number of words is left as it is
+ */
+async function separateTarget(
+  words: readonly string[],
+  spec: ArgumentSpec,
+): Promise<readonly string[]> {
+  if (words.length !== 3) return words;
+
+  const [source = '', path = '', typedTarget = ''] = words;
+  const [connection, target] = await splitSuffix(typedTarget);
+  if (!target) return words;
+  if (connection === source) return [source, path, target];
+  if (!spec.variadic) return words;
+
+  const isConnection = connection.includes(':') || (await findSavedConnection(connection));
+  return isConnection ? [source, path, connection, target] : words;
 }
 
 /**
