@@ -7,6 +7,7 @@ import { MAX_DOCUMENT, parsePlan } from '../../domain/capacity/plan/document';
 import { evaluate } from '../../domain/capacity/plan/evaluate';
 import { isProblems } from '../../domain/common/problem';
 import { decodeTextFile } from '../../domain/common/textFile';
+import type { Finding } from '../../domain/findings/finding';
 import { reportGaps } from '../../domain/findings/report';
 import { computeBands } from '../../domain/health/charts/bands';
 import { checkPlan } from '../../domain/health/rules/planRules';
@@ -233,85 +234,115 @@ export class HealthPanels {
     return profile?.origin === 'dataFolder' ? 'past' : 'live';
   }
 
+  /** Passes each of the page's messages to the section, command or helper that handles it. */
   private async receive(message: FromHealthPage, page: HealthPage): Promise<void> {
     const { controller } = page;
-    const { ui, extensionUri, plans } = this.services;
+    const { ui, extensionUri, plans, rollouts } = this.services;
     const { connectionId, planUri } = controller.state;
-    const { executeCommand } = vscode.commands;
+    const run = async (command: string, details?: { readonly address: string }): Promise<void> =>
+      vscode.commands.executeCommand(command, { connectionId, ...details });
+
     switch (message.type) {
+      // These concern the page itself, and what it samples.
       case 'ready':
-        if (page.startsAtTop) page.post({ type: 'scrollToTop' });
-        page.startsAtTop = false;
-        controller.postSnapshot();
-        page.postLimits();
-        return page.postBalance();
+        return fillPage(page);
       case 'watching':
         page.isWatched = message.isWatched;
         return controller.resume();
+      case 'monitor':
+        return this.getSampler(connectionId)?.include(message.address);
+      case 'scan':
+        return controller.scan.start();
+      case 'stopScan':
+        return controller.scan.stop();
+
+      // These sections answer their own requests.
       case 'limits':
         return page.limits?.handle(message.request);
       case 'balance':
         return page.balance?.handle(message.request);
       case 'sessions':
         return page.post({ type: 'sessions', table: await page.sessions?.tabulate(message) });
-      case 'monitor':
-        return this.getSampler(connectionId)?.include(message.address);
-      case 'adminCommand':
-        return executeCommand(Commands.serverQuery, { connectionId, address: message.address });
-      case 'rebalance':
-        return executeCommand(Commands.ensembleRebalance, { connectionId });
-      case 'restart':
-        return executeCommand(Commands.ensembleRestart, { connectionId });
-      case 'changeMembers':
-        return executeCommand(Commands.ensembleChangeMembers, { connectionId });
-      case 'editAddress': {
-        const { command, argument } = createEditAction(connectionId, 'hosts');
-        return executeCommand(command, argument);
-      }
-      case 'readLogs':
-        return executeCommand(Commands.healthReadLogs, { connectionId });
       case 'rollout':
-        return this.services.rollouts.get(connectionId)?.handle(message.request);
+        return rollouts.get(connectionId)?.handle(message.request);
+
+      // These buttons run a command on the page's connection.
       case 'connect':
-        return executeCommand(Commands.connectionConnect, { connectionId });
-      case 'scan':
-        return controller.scan.start();
-      case 'stopScan':
-        return controller.scan.stop();
+        return run(Commands.connectionConnect);
+      case 'editAddress':
+        return editHosts(connectionId);
+      case 'adminCommand':
+        return run(Commands.serverQuery, { address: message.address });
+      case 'readLogs':
+        return run(Commands.healthReadLogs);
+      case 'rebalance':
+        return run(Commands.ensembleRebalance);
+      case 'restart':
+        return run(Commands.ensembleRestart);
+      case 'changeMembers':
+        return run(Commands.ensembleChangeMembers);
+
+      // These connect the page with capacity planning.
       case 'savePlan':
-        return executeCommand(PlanCommands.saveRunning, { connectionId });
+        return run(PlanCommands.saveRunning);
       case 'loadTest':
-        await executeCommand(PlanCommands.loadTest, { connectionId });
+        await run(PlanCommands.loadTest);
         return page.limits?.reload();
       case 'choosePlan':
         return plans.set(connectionId, (await choosePlanToCompare(ui, planUri))?.toString());
-      case 'updatePlan': {
-        const uri = vscode.Uri.parse(planUri);
-        if (planUri !== '') {
-          await executeCommand(PlanCommands.applyMeasuredLoad, [message.fix], uri);
-        }
+      case 'updatePlan':
+        return applyPlanFix(planUri, message.fix);
 
-        return;
-      }
+      // These lead away from the page.
       case 'copy':
         return vscode.env.clipboard.writeText(message.text);
-      case 'reveal': {
-        const path = parsePath(message.path);
-        if (path) await executeCommand(Commands.znodeReveal, znodeUri(connectionId, path));
-        return;
-      }
       case 'export':
         return exportCsv(controller, ui);
-      case 'dockerHelp': {
-        const page = vscode.Uri.joinPath(extensionUri, 'media/docs/znodes/connect.md');
-        return executeCommand('markdown.showPreview', page.with({ fragment: 'in-docker' }));
-      }
-      case 'help': {
-        const page = vscode.Uri.joinPath(extensionUri, 'media/docs/health/health-charts.md');
-        return executeCommand('markdown.showPreview', page);
-      }
+      case 'reveal':
+        return revealInTree(connectionId, message.path);
+      case 'dockerHelp':
+        return showManualPage(extensionUri, 'media/docs/znodes/connect.md', 'in-docker');
+      case 'help':
+        return showManualPage(extensionUri, 'media/docs/health/health-charts.md');
     }
   }
+}
+
+/** Sends a page that has just loaded everything that it shows. */
+function fillPage(page: HealthPage): void {
+  if (page.startsAtTop) page.post({ type: 'scrollToTop' });
+  page.startsAtTop = false;
+  page.controller.postSnapshot();
+  page.postLimits();
+  page.postBalance();
+}
+
+async function editHosts(connectionId: string): Promise<void> {
+  const { command, argument } = createEditAction(connectionId, 'hosts');
+  await vscode.commands.executeCommand(command, argument);
+}
+
+/** Writes a measured value into the attached plan. `planUri` is empty if there is none. */
+async function applyPlanFix(planUri: string, fix: Finding['planFix']): Promise<void> {
+  if (planUri === '') return;
+
+  const uri = vscode.Uri.parse(planUri);
+  await vscode.commands.executeCommand(PlanCommands.applyMeasuredLoad, [fix], uri);
+}
+
+async function revealInTree(connectionId: string, text: string): Promise<void> {
+  const path = parsePath(text);
+  if (!path) return;
+  await vscode.commands.executeCommand(Commands.znodeReveal, znodeUri(connectionId, path));
+}
+
+async function showManualPage(
+  extensionUri: vscode.Uri,
+  file: string,
+  fragment = '',
+): Promise<void> {
+  const page = vscode.Uri.joinPath(extensionUri, file).with({ fragment });
+  await vscode.commands.executeCommand('markdown.showPreview', page);
 }
 
 /** Exports the in-memory samples to a CSV file that the user selects. */
