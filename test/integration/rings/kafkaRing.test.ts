@@ -4,10 +4,10 @@
  */
 
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { computeDistribution } from '../../../media/rings/distribution';
-import { writeHeadline } from '../../../media/rings/headline';
-import { pickHighlight } from '../../../media/rings/highlight';
-import { KeyPlacer } from '../../../media/rings/keyPlacer';
+import { computeDistribution } from '../../../media/rings/state/distribution';
+import { writeHeadline } from '../../../media/rings/state/headline';
+import { pickHighlight } from '../../../media/rings/state/highlight';
+import { KeyPlacer } from '../../../media/rings/worker/keyPlacer';
 import { silentLogger } from '../../../src/base/logger';
 import { Random } from '../../../src/base/random';
 import { MAX_PARTITIONS } from '../../../src/domain/rings/discovery/kafkaRing';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { computeDistribution } from '../../../../media/rings/distribution';
-import { KeyPlacer } from '../../../../media/rings/keyPlacer';
+import { computeDistribution } from '../../../../media/rings/state/distribution';
+import { KeyPlacer } from '../../../../media/rings/worker/keyPlacer';
 import { isUp, nameOf } from '../../../../src/domain/rings/placement/members';
 import type { Options, Server } from '../../../../src/domain/rings/placement/types';
 import { EMPTY_WHAT_IF, type WhatIf } from '../../../../src/domain/rings/placement/whatIf';

@@ -5,14 +5,14 @@ import { dirname, join } from 'node:path';
 import { h, render } from 'preact';
 import { act } from 'preact/test-utils';
 import { expect, onTestFinished, vi } from 'vitest';
-import { RingPageContext, type RingPageState } from '../../../../media/rings/context';
-import { computeDistribution } from '../../../../media/rings/distribution';
-import { KeyPlacer } from '../../../../media/rings/keyPlacer';
+import { RingPageContext, type RingPageState } from '../../../../media/rings/state/context';
+import { computeDistribution } from '../../../../media/rings/state/distribution';
 import {
   findPageObstacle,
   useComputedVerdict,
   type VerdictState,
-} from '../../../../media/rings/verdict';
+} from '../../../../media/rings/state/verdict';
+import { KeyPlacer } from '../../../../media/rings/worker/keyPlacer';
 import { readRingFile } from '../../../../src/domain/rings/ringFile';
 import type { ToRingPage } from '../../../../src/protocol/ring';
 import { RingController } from '../../../../src/ui/rings/controller';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { computeDistribution } from '../../../../media/rings/distribution';
-import { writeHeadline } from '../../../../media/rings/headline';
-import { pickHighlight } from '../../../../media/rings/highlight';
-import { KeyPlacer } from '../../../../media/rings/keyPlacer';
+import { computeDistribution } from '../../../../media/rings/state/distribution';
+import { writeHeadline } from '../../../../media/rings/state/headline';
+import { pickHighlight } from '../../../../media/rings/state/highlight';
+import { KeyPlacer } from '../../../../media/rings/worker/keyPlacer';
 import { open, until } from '../../ui/rings/liveRing';
 
 const RANGES = ['80000000-bfffffff', 'c0000000-ffffffff', '0-3fffffff', '40000000-7fffffff'];

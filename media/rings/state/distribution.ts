@@ -1,0 +1,128 @@
+import { sum } from 'd3';
+import { levelOf, type LoadLevel, ratioOf } from '../../../src/domain/rings/placement/loadLevel';
+import type { RingServer, RingSnapshot } from '../../../src/protocol/ring';
+import type { KeySummary } from '../worker/keyPlacer';
+import { shortenNames } from './labels';
+import { type ColorIndexes, toCssColor } from './serverColors';
+
+/** Marks a level without relying on color. */
+export const LEVEL_MARKS = { over: '▲', fair: '', under: '▼' } as const;
+
+/** A server's share as shown in the chart and tables. Shares are fractions of the total, 0 to 1. */
+export interface ServerShare {
+  /** Index into the snapshot's `servers`. */
+  readonly index: number;
+  readonly server: RingServer;
+  /** The label without the suffix that all servers share. */
+  readonly name: string;
+  readonly now: number;
+  /** The share with the what-if applied, or the current share if there is no what-if. */
+  readonly after: number;
+  readonly gain: number;
+  readonly loss: number;
+  /** The fair share. Both it and `ratio` (actual / fair) reflect the what-if, if any. */
+  readonly fair: number;
+  readonly ratio: number;
+  readonly level: LoadLevel;
+  /** The server's own color as a CSS value. In a large pool, only `pickHighlight` sets it. */
+  readonly color: string | undefined;
+}
+
+/** How the loaded keys are distributed over the servers, or the hash space if there are no keys. */
+export interface Distribution extends Pick<
+  KeySummary,
+  'drawn' | 'peak' | 'hasFailed' | 'mismatch' | 'fullestPartition'
+> {
+  /** Sorted by current load, highest first, so a what-if doesn't reorder the servers. */
+  readonly all: readonly ServerShare[];
+  /** In the order of the snapshot's `servers`. */
+  readonly byIndex: readonly ServerShare[];
+  /** The server that ranks highest, with the what-if applied. */
+  readonly mostLoaded: ServerShare | undefined;
+  /** Whether the servers have their own colors. */
+  readonly isColored: boolean;
+  /** Whether weights give the servers different fair shares. */
+  readonly isWeighted: boolean;
+  /** Whether keys have fixed servers. If not, the shares are those of the requests. */
+  readonly isHashed: boolean;
+  /** If set, the shares follow the weights alone, and must not be shown. */
+  readonly hasUnknownShares: boolean;
+  /** The fraction that moves, 0 to 1. Undefined if it is unknown. */
+  readonly moved: number | undefined;
+  /** The number of keys, or 0 if the shares refer to the hash space. */
+  readonly keys: number;
+  /** Exceeds `keys` if some of them repeat. */
+  readonly requests: number;
+  /** Histogram of the requests over the hash space; see `KeySummary`. */
+  readonly density: Float64Array;
+  readonly hotKeys: KeySummary['hotKeys'];
+}
+
+/**
+ * Computes each server's share, and ranks the servers by the figure that the table shows.
+ * @param hasRates whether the table compares the shares with a capacity, instead of with fair shares
+ */
+export function computeDistribution(
+  { servers, after, isAssigned, policy, hasUnknownShares }: RingSnapshot,
+  keys: KeySummary | undefined,
+  colors: ColorIndexes = new Map(),
+  hasRates = false,
+): Distribution {
+  // Without hashing, every share is fair. With rates, the largest share uses the most capacity.
+  const ranksByShare = policy !== undefined || hasRates;
+  const loadedKeys = keys !== undefined && keys.total > 0 ? keys : undefined;
+  const measured = after?.isMeasurable ? loadedKeys : undefined;
+  const computed = after?.unknown ? undefined : (after?.moved ?? 0);
+  const names = shortenNames(servers.map(({ label }) => label));
+  const all = servers.map((server, index): ServerShare & { readonly before: number } => {
+    const now = loadedKeys ? (loadedKeys.loads[index] ?? 0) : server.share;
+    const later = loadedKeys ? loadedKeys.loadsAfter?.[index] : server.after?.share;
+    const share = later ?? now;
+    const fair = server.after?.fair ?? server.fair;
+    const ratio = ratioOf(share, fair);
+    const color = colors.get(server.address);
+    return {
+      index,
+      server,
+      name: names[index] ?? '',
+      now,
+      after: share,
+      gain: (measured ? measured.gains[index] : server.after?.gain) ?? 0,
+      loss: (measured ? measured.losses[index] : server.after?.loss) ?? 0,
+      fair,
+      ratio,
+      level: fair > 0 || share > 0 ? levelOf(ratio) : 'fair',
+      color: color === undefined ? undefined : toCssColor(color),
+      before: ranksByShare ? now : ratioOf(now, server.fair),
+    };
+  });
+  const byIndex = [...all];
+  // Shards stay in the order of their ranges.
+  if (!isAssigned) all.sort((a, b) => b.before - a.before || a.index - b.index);
+
+  const active = all.filter(({ fair }) => fair > 0);
+  const load = ranksByShare ? 'after' : 'ratio';
+  return {
+    isHashed: policy === undefined,
+    hasUnknownShares,
+    all,
+    byIndex,
+    isColored: colors.size > 0,
+    isWeighted: active.some(({ fair }) => fair !== active[0]?.fair),
+    mostLoaded: all.reduce<ServerShare | undefined>(
+      (top, server) => (server.fair > 0 && server[load] > (top?.[load] ?? -1) ? server : top),
+      undefined,
+    ),
+    // Until the worker answers, the summary is the one from before the change.
+    moved: measured ? measured.loadsAfter && sum(measured.losses) : computed,
+    keys: loadedKeys?.total ?? 0,
+    requests: loadedKeys?.requests ?? 0,
+    density: loadedKeys?.density ?? new Float64Array(),
+    drawn: loadedKeys?.drawn ?? [],
+    peak: loadedKeys?.peak,
+    hasFailed: keys?.hasFailed,
+    mismatch: keys?.mismatch,
+    fullestPartition: keys?.fullestPartition,
+    hotKeys: loadedKeys?.hotKeys ?? [],
+  };
+}
