@@ -2,7 +2,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import * as l10n from '../../../src/base/l10n';
 import { formatQuantity, PER_SECOND } from '../../../src/domain/common/quantity';
 import { parseRate, type RingRates } from '../../../src/domain/rings/rates';
-import { LabeledControl, TYPING_PAUSE_MS } from '../controls/inputs';
+import { LabeledControl, TYPING_PAUSE_MS } from '../controls/fields';
 import { useRing } from '../state/context';
 
 /** The label already says "per second". */

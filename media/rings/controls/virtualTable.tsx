@@ -1,7 +1,7 @@
 import type { ComponentProps } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { Table } from '../../shared/components';
-import { rowWindow, scrollToRow } from './virtual';
+import { rowWindow, scrollToRow } from './rowWindow';
 
 /** In pixels. Must match the style sheet. */
 const ROW_HEIGHT = 26;

@@ -2,7 +2,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import * as l10n from '../../../src/base/l10n';
 import { formatCount } from '../../../src/domain/common/numbers';
 import { Button, type TableColumn } from '../../shared/components';
-import { Checkbox, LabeledControl } from '../controls/inputs';
+import { Checkbox, LabeledControl } from '../controls/fields';
 import { useRowWindow, VirtualTable } from '../controls/virtualTable';
 import { useRing } from '../state/context';
 import type { KeyRow, KeySummary } from '../worker/keyPlacer';

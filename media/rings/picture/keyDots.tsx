@@ -3,8 +3,8 @@ import { useMemo, useRef, useState } from 'preact/hooks';
 import * as l10n from '../../../src/base/l10n';
 import { useRing } from '../state/context';
 import type { RingHighlight } from '../state/highlight';
-import { colorDot, type Dot, type DotLayout } from './dots';
-import { drawTag, fit, fitName, type Frame, placeTag, TAG_HEIGHT } from './ringTexts';
+import { colorDot, type Dot, type DotLayout } from './keyDotLayout';
+import { drawTag, fit, fitName, type Frame, placeTag, TAG_HEIGHT } from './svgLabels';
 
 /** Gray dots are also smaller, so that color is not the only cue. */
 const GRAY_SIZE = 0.55;

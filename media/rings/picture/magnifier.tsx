@@ -3,7 +3,7 @@ import * as l10n from '../../../src/base/l10n';
 import type { StripMark, Neighborhood } from '../../../src/domain/rings/placement/neighborhood';
 import { useRing } from '../state/context';
 import { spreadLabels } from '../state/labels';
-import { measureWidth, shrinkName } from './ringTexts';
+import { measureWidth, shrinkName } from './svgLabels';
 
 /** Half of the strip's width, in pixels. */
 const HALF = 8;

@@ -2,8 +2,8 @@ import { pointRadial, sort } from 'd3';
 import * as l10n from '../../../src/base/l10n';
 import type { RingTypedKey } from '../../../src/protocol/ring';
 import type { Distribution } from '../state/distribution';
-import type { MarkedPoint } from './points';
-import { shrinkName } from './ringTexts';
+import type { MarkedPoint } from './pointLayout';
+import { shrinkName } from './svgLabels';
 
 /** The owner's name is this much larger than the other text, if there is room. */
 const OWNER_SCALE = 1.5;

@@ -1,7 +1,7 @@
 import { render } from 'preact';
 import type { FromRingPage } from '../../../src/protocol/ring';
 import type { Distribution } from '../state/distribution';
-import { drawColorKey } from './ringTexts';
+import { drawColorKey } from './svgLabels';
 
 /** Pixels per SVG unit, high enough to look sharp in print. */
 const SCALE = 2;

@@ -1,5 +1,5 @@
 import { group, least, rollup, sum } from 'd3';
-import type { Arc } from './arcs';
+import type { Arc } from './arcLayout';
 
 /** A part of the ring as it is drawn. `from` and `to` run from 0 at the top clockwise to 1. */
 export interface Stripe {

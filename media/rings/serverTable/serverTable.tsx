@@ -13,7 +13,7 @@ import {
 import { Bar, Button, type TableColumn } from '../../shared/components';
 import { openSections } from '../../shared/host';
 import { useRowWindow, VirtualTable, VISIBLE_ROWS } from '../controls/virtualTable';
-import { AddPartitions, AddServer, ChangeServer } from '../controls/whatIf';
+import { AddPartitions, AddServer, ChangeServer } from '../controls/whatIfControls';
 import { useRing, useWhatIf } from '../state/context';
 import { type Distribution, LEVEL_MARKS, type ServerShare } from '../state/distribution';
 import { abbreviateName } from '../state/labels';

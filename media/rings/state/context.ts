@@ -47,7 +47,7 @@ export interface RingPageState {
   readonly point: (server: number) => void;
   readonly typeKey: (key: string) => void;
   readonly compare: () => void;
-  /** See `Placer.assessHeadroom`. */
+  /** See `WorkerClient.assessHeadroom`. */
   readonly assessHeadroom: (
     question: HeadroomQuestion,
     onAnswer: (answer: RingHeadroom | UnknownHeadroom) => void,

@@ -3,14 +3,14 @@
 import fc from 'fast-check';
 import { type ComponentChildren, toChildArray } from 'preact';
 import { describe, expect, it } from 'vitest';
-import { layOutArcs } from '../../../../../media/rings/picture/arcs';
-import { colorDot, layOutDots } from '../../../../../media/rings/picture/dots';
-import { findWay, listPoints } from '../../../../../media/rings/picture/points';
+import { layOutArcs } from '../../../../../media/rings/picture/arcLayout';
 import {
   drawHighlight,
   drawTrack,
   MAX_DISTINCT_ARCS,
-} from '../../../../../media/rings/picture/ringShapes';
+} from '../../../../../media/rings/picture/arcShapes';
+import { colorDot, layOutDots } from '../../../../../media/rings/picture/keyDotLayout';
+import { findWay, listPoints } from '../../../../../media/rings/picture/pointLayout';
 import { computeDistribution } from '../../../../../media/rings/state/distribution';
 import { writeHeadline } from '../../../../../media/rings/state/headline';
 import { pickHighlight } from '../../../../../media/rings/state/highlight';

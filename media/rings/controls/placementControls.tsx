@@ -14,7 +14,7 @@ import {
   OptionControls,
   SelectOptions,
   Select,
-} from './inputs';
+} from './fields';
 
 /** The servers' source, the placement, the application's other rings, and the ring's state. */
 export function PlacementLine() {

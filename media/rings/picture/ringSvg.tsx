@@ -8,13 +8,13 @@ import type { RingSnapshot, RingTypedKey } from '../../../src/protocol/ring';
 import { useRing, useShownKey } from '../state/context';
 import type { Distribution } from '../state/distribution';
 import type { RingHighlight } from '../state/highlight';
-import type { RingArcs } from './arcs';
-import { type DotLayout, layOutDots } from './dots';
+import type { RingArcs } from './arcLayout';
+import { drawHighlight, drawTrack, MAX_DISTINCT_ARCS, MAX_SPIKE, MIDDLE, WIDE } from './arcShapes';
+import { type DotLayout, layOutDots } from './keyDotLayout';
 import { KeyDots } from './keyDots';
 import { Magnifier } from './magnifier';
+import { findWay, type MarkedPoint, POINT_SIZE, type Position, traceArrow } from './pointLayout';
 import { drawAnswer, drawPoints } from './pointMarks';
-import { findWay, type MarkedPoint, POINT_SIZE, type Position, traceArrow } from './points';
-import { drawHighlight, drawTrack, MAX_DISTINCT_ARCS, MAX_SPIKE, MIDDLE, WIDE } from './ringShapes';
 import {
   drawNames,
   drawTag,
@@ -23,7 +23,7 @@ import {
   measureWidth,
   type NameSpot,
   placeOuterTag,
-} from './ringTexts';
+} from './svgLabels';
 
 /** The close-up's radius and the room for the dots, as fractions of the ring's radius. */
 const LENS = 0.68;
@@ -53,7 +53,7 @@ export function measureFrame(width: number, { all }: Distribution, hasPoints: bo
   return { radius, right: width / 2, bottom: radius + MARGIN };
 }
 
-interface RingPictureProps {
+interface RingSvgProps {
   readonly arcs: RingArcs;
   /** Undefined for a dense ring, which gets the close-up instead. */
   readonly points: readonly MarkedPoint[] | undefined;
@@ -63,7 +63,7 @@ interface RingPictureProps {
 }
 
 /** The hash space, the keys in it, and how one key finds its server. Exports copy this element. */
-export function RingPicture(props: RingPictureProps) {
+export function RingSvg(props: RingSvgProps) {
   const { arcs, points, spikes, frame } = props;
   const { snapshot, distribution } = useRing();
   const { radius, right, bottom } = frame;
@@ -133,13 +133,13 @@ const canColorAllArcs = (
 ): boolean => hasDistinctArcs(arcs) && isColored && (highlight.kind !== 'change' || !isHashed);
 
 /** Returns the outer and inner edge of the dots' band, as fractions of the ring's radius. */
-const roomForDots = (points: RingPictureProps['points']) =>
+const roomForDots = (points: RingSvgProps['points']) =>
   points ? ROOM.insidePoints : ROOM.aroundLens;
 
 /** Positions the pin on the shown key, and the arrow from there to its owner's point. */
 function layOutKeyMarker(
   key: RingTypedKey,
-  { arcs, points, frame: { radius } }: RingPictureProps,
+  { arcs, points, frame: { radius } }: RingSvgProps,
   layout: DotLayout,
   locateOnArc: ReturnType<typeof drawHighlight>['locate'],
 ) {
@@ -173,7 +173,7 @@ function drawKeyMarker({ pin, halo, arrow, isOnDot }: ReturnType<typeof layOutKe
   );
 }
 
-interface KeyAnswerProps extends Pick<RingPictureProps, 'points'> {
+interface KeyAnswerProps extends Pick<RingSvgProps, 'points'> {
   readonly shownKey: RingTypedKey;
   readonly pin: Position | undefined;
   readonly radius: number;
@@ -197,7 +197,7 @@ function KeyAnswer({ shownKey, pin, points, radius }: KeyAnswerProps) {
 
 /** Draws the names around the ring: of its points, its partitions or its arcs. */
 function useNames(
-  { arcs, points, frame }: RingPictureProps,
+  { arcs, points, frame }: RingSvgProps,
   ownerPoint: MarkedPoint | undefined,
   peak: ReturnType<typeof labelPeak>,
 ) {

@@ -5,7 +5,7 @@ import { sharePercent } from '../../../src/domain/rings/placement/loadLevel';
 import type { RingEvent, RingView } from '../../../src/protocol/ring';
 import { Disclosure } from '../../shared/components';
 import { useRing, useShownKey } from '../state/context';
-import { PlacementOptions } from './controls';
+import { PlacementOptions } from './placementControls';
 
 /** How the placement was verified, its options, the key's steps, and the membership changes. */
 export function PlacementDetails() {

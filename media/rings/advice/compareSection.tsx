@@ -5,7 +5,7 @@ import { formatRatio, sharePercent } from '../../../src/domain/rings/placement/l
 import { isUp } from '../../../src/domain/rings/placement/members';
 import type { Strategy } from '../../../src/domain/rings/placement/strategies';
 import { Disclosure, Table, type TableColumn } from '../../shared/components';
-import { SwitchPlacement } from '../controls/whatIf';
+import { SwitchPlacement } from '../controls/whatIfControls';
 import { useRing } from '../state/context';
 import type { Distribution } from '../state/distribution';
 import { SuggestedSetting, useSuggestedSetting } from './loadAdvice';

@@ -1,6 +1,6 @@
 import { cross, pointRadial } from 'd3';
 import { expect, it } from 'vitest';
-import { listPoints } from '../../../../../media/rings/picture/points';
+import { listPoints } from '../../../../../media/rings/picture/pointLayout';
 import type { RingSnapshot } from '../../../../../src/protocol/ring';
 
 it.for([

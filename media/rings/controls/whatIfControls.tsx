@@ -18,8 +18,8 @@ import {
   withSharedPort,
   withWeight,
 } from '../state/whatIfChanges';
-import { PresetOptions } from './controls';
-import { LabeledControl, NumberInput, OptionControls, Select } from './inputs';
+import { LabeledControl, NumberInput, OptionControls, Select } from './fields';
+import { PresetOptions } from './placementControls';
 
 /** Lists the what-if's changes, each with a button that takes it back. */
 export function WhatIfChanges() {

@@ -3,7 +3,7 @@ import { sharePercent } from '../../../src/domain/rings/placement/loadLevel';
 import { shorten } from '../../../src/domain/znodes/displayName';
 import type { Distribution } from '../state/distribution';
 import { abbreviateName } from '../state/labels';
-import type { Position } from './points';
+import type { Position } from './pointLayout';
 
 /** The gap between a label and what it names, and a label's height, in pixels. */
 const GAP = 6;

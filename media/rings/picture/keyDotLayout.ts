@@ -1,8 +1,8 @@
 import { bisector, pointRadial, range } from 'd3';
 import type { RingHighlight } from '../state/highlight';
 import type { DrawnKey } from '../worker/keyPlacer';
-import type { Arc, RingArcs } from './arcs';
-import { colorIn, MAX_DISTINCT_ARCS } from './ringShapes';
+import type { Arc, RingArcs } from './arcLayout';
+import { colorIn, MAX_DISTINCT_ARCS } from './arcShapes';
 
 /** A key's dot. Coordinates are pixels from the ring's center. */
 export interface Dot {

@@ -3,7 +3,7 @@ import { NO_OWNER } from '../../../src/domain/rings/placement/lookup/lookup';
 import type { Distribution } from '../state/distribution';
 import type { RingHighlight } from '../state/highlight';
 import { ACCENT } from '../state/serverColors';
-import type { Arc, RingArcs } from './arcs';
+import type { Arc, RingArcs } from './arcLayout';
 import { snapToStripe, type Stripe, toStripes } from './stripes';
 
 /** Outer and inner radius, as fractions of the chart's radius. */

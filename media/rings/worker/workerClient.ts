@@ -1,4 +1,4 @@
-import { code } from 'worker:./placer.worker.ts';
+import { code } from 'worker:./entry.worker.ts';
 import type {
   HeadroomQuestion,
   RingHeadroom,
@@ -10,7 +10,7 @@ import type { RingKeyList } from '../../../src/protocol/ring';
 import type { FromPlacer, KeySummary, PlaceInput, RowPage, RowQuery, ToPlacer } from './keyPlacer';
 
 /** Client for the key placement worker. Only the result of the latest request is delivered. */
-export class Placer {
+export class WorkerClient {
   private readonly worker: Worker;
   private id = 0;
   private isBusy = false;

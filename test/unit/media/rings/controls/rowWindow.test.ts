@@ -5,7 +5,7 @@ import {
   rowWindow,
   scrollToRow,
   type ListShape,
-} from '../../../../../media/rings/controls/virtual';
+} from '../../../../../media/rings/controls/rowWindow';
 
 const shapes: fc.Arbitrary<ListShape> = fc.record({
   total: fc.integer({ min: 0, max: 3_000_000 }),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type Arc, layOutArcs } from '../../../../../media/rings/picture/arcs';
+import { type Arc, layOutArcs } from '../../../../../media/rings/picture/arcLayout';
 import {
   computeDistribution,
   type Distribution,

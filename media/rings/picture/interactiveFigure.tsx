@@ -5,16 +5,16 @@ import { Probe, type ProbeTarget } from '../../shared/probe';
 import { useRing, useShownKey } from '../state/context';
 import type { Distribution, ServerShare } from '../state/distribution';
 import { describeServer } from '../state/headline';
-import { layOutArcs, type RingArcs } from './arcs';
-import { listPoints } from './points';
-import { describeArcs, measureFrame, namesPartitions, RingPicture } from './ringPicture';
-import { raisedBand, traceSpikes } from './ringShapes';
+import { layOutArcs, type RingArcs } from './arcLayout';
+import { raisedBand, traceSpikes } from './arcShapes';
+import { listPoints } from './pointLayout';
+import { describeArcs, measureFrame, namesPartitions, RingSvg } from './ringSvg';
 
 /**
  * The ring with its caption. Its servers can be explored with the pointer or the keyboard. `width`
  * is in pixels.
  */
-export function RingChart({ width }: { readonly width: number }) {
+export function InteractiveFigure({ width }: { readonly width: number }) {
   const { snapshot, highlight, distribution, summary, selected, select, pointed, point } =
     useRing();
   const key = useShownKey();
@@ -71,7 +71,7 @@ export function RingChart({ width }: { readonly width: number }) {
         onClick={toggle}
         onKeyDown={press}
       >
-        <RingPicture arcs={arcs} points={points} spikes={spikes} frame={frame} />
+        <RingSvg arcs={arcs} points={points} spikes={spikes} frame={frame} />
       </div>
       <p class="note rule">
         {sentences(
