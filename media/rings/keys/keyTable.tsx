@@ -5,7 +5,7 @@ import { Button, type TableColumn } from '../../shared/components';
 import { Checkbox, LabeledControl } from '../controls/fields';
 import { useRowWindow, VirtualTable } from '../controls/virtualTable';
 import { useRing } from '../state/context';
-import type { KeyRow, KeySummary } from '../worker/keyPlacer';
+import type { KeyRow, KeySummary } from '../state/keySummary';
 
 const FILTER_DELAY_MS = 150;
 

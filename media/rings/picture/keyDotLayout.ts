@@ -1,6 +1,6 @@
 import { bisector, pointRadial, range } from 'd3';
 import type { RingHighlight } from '../state/highlight';
-import type { DrawnKey } from '../worker/keyPlacer';
+import type { DrawnKey } from '../state/keySummary';
 import type { Arc, RingArcs } from './arcLayout';
 import { colorIn, MAX_DISTINCT_ARCS } from './arcShapes';
 

@@ -15,9 +15,9 @@ import type {
   RingSnapshot,
   RingTypedKey,
 } from '../../../src/protocol/ring';
-import type { KeySummary, RowPage, RowQuery } from '../worker/keyPlacer';
 import type { Distribution, ServerShare } from './distribution';
 import type { RingHighlight } from './highlight';
+import type { KeySummary, RowPage, RowQuery } from './keySummary';
 
 /** The extension host owns the ring: components render its snapshot and post changes back to it. */
 export interface RingPageState {

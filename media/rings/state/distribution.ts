@@ -1,7 +1,7 @@
 import { sum } from 'd3';
 import { levelOf, type LoadLevel, ratioOf } from '../../../src/domain/rings/placement/loadLevel';
 import type { RingServer, RingSnapshot } from '../../../src/protocol/ring';
-import type { KeySummary } from '../worker/keyPlacer';
+import type { KeySummary } from './keySummary';
 import { shortenNames } from './labels';
 import { type ColorIndexes, toCssColor } from './serverColors';
 

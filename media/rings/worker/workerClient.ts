@@ -7,7 +7,8 @@ import type {
 import type { BalanceFix } from '../../../src/domain/rings/placement/balanceFix';
 import type { Strategy } from '../../../src/domain/rings/placement/strategies';
 import type { RingKeyList } from '../../../src/protocol/ring';
-import type { FromPlacer, KeySummary, PlaceInput, RowPage, RowQuery, ToPlacer } from './keyPlacer';
+import type { KeySummary, RowPage, RowQuery } from '../state/keySummary';
+import type { FromPlacer, PlaceInput, ToPlacer } from './keyPlacer';
 
 /** Client for the key placement worker. Only the result of the latest request is delivered. */
 export class WorkerClient {

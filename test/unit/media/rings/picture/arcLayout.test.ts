@@ -6,7 +6,8 @@ import {
 } from '../../../../../media/rings/state/distribution';
 import { writeHeadline } from '../../../../../media/rings/state/headline';
 import { pickHighlight } from '../../../../../media/rings/state/highlight';
-import { KeyPlacer, type KeySummary } from '../../../../../media/rings/worker/keyPlacer';
+import type { KeySummary } from '../../../../../media/rings/state/keySummary';
+import { KeyPlacer } from '../../../../../media/rings/worker/keyPlacer';
 import { sumOf } from '../../../../../src/domain/common/arithmetic';
 import type { RingSettings } from '../../../../../src/domain/rings/settings';
 import type { RingSnapshot, ToRingPage } from '../../../../../src/protocol/ring';
