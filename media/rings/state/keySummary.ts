@@ -1,6 +1,6 @@
 /** What the worker reports about the loaded keys, for the other parts of the page to show. */
 
-import type { LogMismatch } from '../../../src/domain/rings/logMismatch';
+import type { LogMismatch } from '../../../src/domain/rings/keys/logMismatch';
 import type { FullestPartition } from '../../../src/domain/rings/placement/partitions';
 import type { HotKey } from '../../../src/domain/rings/placement/traffic';
 

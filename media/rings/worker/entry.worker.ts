@@ -1,4 +1,4 @@
-import type { HeadroomQuestion } from '../../../src/domain/rings/headroom';
+import type { HeadroomQuestion } from '../../../src/domain/rings/headroom/headroom';
 import { type FromPlacer, KeyPlacer, type ToPlacer } from './keyPlacer';
 
 /**

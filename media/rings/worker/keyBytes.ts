@@ -1,5 +1,5 @@
 import { decodeLeniently } from '../../../src/domain/common/textCoding';
-import { expandPattern } from '../../../src/domain/rings/keyPattern';
+import { expandPattern } from '../../../src/domain/rings/keys/keyPattern';
 import type { KeyTraffic } from '../../../src/domain/rings/placement/traffic';
 import type { RingKeyList } from '../../../src/protocol/ring';
 

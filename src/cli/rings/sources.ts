@@ -10,7 +10,7 @@ import { sentences } from '../../domain/common/joinText';
 import { formatCount } from '../../domain/common/numbers';
 import { findRings, type RingLocation, selectRing } from '../../domain/rings/discovery/findRings';
 import { describeSkipped } from '../../domain/rings/discovery/parse';
-import { expandPattern } from '../../domain/rings/keyPattern';
+import { expandPattern } from '../../domain/rings/keys/keyPattern';
 import { type RingFacts, toPoolFacts } from '../../domain/rings/ringFacts';
 import { readRingFile } from '../../domain/rings/ringFile';
 import type { RingSettings, RingKeySource, RingMembers } from '../../domain/rings/settings';

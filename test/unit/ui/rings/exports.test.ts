@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { printMovement } from '../../../../src/cli/rings/move';
 import { poolConfig } from '../../../../src/domain/capacity/config/targets/pool';
 import { isProblems } from '../../../../src/domain/common/problem';
-import { expandPattern } from '../../../../src/domain/rings/keyPattern';
+import { expandPattern } from '../../../../src/domain/rings/keys/keyPattern';
 import { createPlacement } from '../../../../src/domain/rings/placement/createPlacement';
 import type { Placement } from '../../../../src/domain/rings/placement/placement';
 import type { Server } from '../../../../src/domain/rings/placement/types';

@@ -1,14 +1,14 @@
 /** Puts the answer to "Are these servers enough?" into words, for the ring page and `zkw`. */
 
-import * as l10n from '../../base/l10n';
-import { commaList, sentences } from '../common/joinText';
-import { formatCount } from '../common/numbers';
+import * as l10n from '../../../base/l10n';
+import { commaList, sentences } from '../../common/joinText';
+import { formatCount } from '../../common/numbers';
+import { describeCost, nameSetting } from '../placement/balanceFix';
+import { sharePercent } from '../placement/loadLevel';
+import type { Server } from '../placement/types';
+import { UTILIZATION_GOAL } from '../rates';
 import type { Failover } from './failover';
 import type { PoolChange, RingHeadroom, UnknownHeadroom } from './headroom';
-import { describeCost, nameSetting } from './placement/balanceFix';
-import { sharePercent } from './placement/loadLevel';
-import type { Server } from './placement/types';
-import { UTILIZATION_GOAL } from './rates';
 
 interface HeadroomContext {
   readonly failover: Failover;

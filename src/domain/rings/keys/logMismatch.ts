@@ -1,9 +1,9 @@
-import * as l10n from '../../base/l10n';
-import { sumOf } from '../common/arithmetic';
-import { percent } from '../common/numbers';
-import { displayName } from '../znodes/displayName';
-import { nameAt } from './placement/members';
-import type { Placement } from './placement/placement';
+import * as l10n from '../../../base/l10n';
+import { sumOf } from '../../common/arithmetic';
+import { percent } from '../../common/numbers';
+import { displayName } from '../../znodes/displayName';
+import { nameAt } from '../placement/members';
+import type { Placement } from '../placement/placement';
 
 /** The name of each server in a log, with the number of requests that it took. */
 export type LoggedServers = readonly (readonly [name: string, requests: number])[];

@@ -1,11 +1,15 @@
 import { expect, it } from 'vitest';
-import { type LogQuery, LogReader, toLogQuery } from '../../../../src/domain/rings/accessLog';
+import {
+  type LogQuery,
+  LogReader,
+  toLogQuery,
+} from '../../../../../src/domain/rings/keys/accessLog';
 import {
   describeHotKeys,
   findHotKeys,
   nameHashedPart,
-} from '../../../../src/domain/rings/placement/traffic';
-import { place, servers } from './placement/place';
+} from '../../../../../src/domain/rings/placement/traffic';
+import { place, servers } from '../placement/place';
 
 function read(query: LogQuery, ...lines: string[]) {
   const log = new LogReader(query);

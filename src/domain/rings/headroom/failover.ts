@@ -1,5 +1,5 @@
-import { findPreset } from './placement/presets';
-import type { RingFacts } from './ringFacts';
+import { findPreset } from '../placement/presets';
+import type { RingFacts } from '../ringFacts';
 
 /** Whether the other servers take over a dead server's requests. */
 export interface Failover {

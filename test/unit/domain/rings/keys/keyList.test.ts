@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type KeyListOptions, KeyListReader } from '../../../../src/domain/rings/keyList';
+import { type KeyListOptions, KeyListReader } from '../../../../../src/domain/rings/keys/keyList';
 
 /** Returns each key, followed by its count unless that is 1. */
 function read(text: string, options?: KeyListOptions): string[] {

@@ -1,11 +1,9 @@
 /** Answers "Are these servers enough?" for the ring page and `zkw`, on the real ring and keys. */
 
-import * as l10n from '../../base/l10n';
-import { significant } from '../common/numbers';
-import { isProblems } from '../common/problem';
-import { crowdsSimilarKeys, fitsOneServer } from './crowding';
-import { MAX_MEMBERS } from './discovery/applicationRing';
-import type { Failover } from './failover';
+import * as l10n from '../../../base/l10n';
+import { significant } from '../../common/numbers';
+import { isProblems } from '../../common/problem';
+import { MAX_MEMBERS } from '../discovery/applicationRing';
 import {
   estimateNoise,
   findUnit,
@@ -14,15 +12,15 @@ import {
   listSettings,
   type Setting,
   type SettingCost,
-} from './placement/balanceFix';
-import { mixesKeys } from './placement/hashMixing';
-import { measureLoad } from './placement/measureLoad';
-import { isUp, listWeights, nameOf } from './placement/members';
-import type { Placement } from './placement/placement';
-import { isPlainName } from './placement/serverText';
-import type { KeyTraffic } from './placement/traffic';
-import type { Preset, Server } from './placement/types';
-import { EMPTY_WHAT_IF, tryWhatIf, type WhatIf } from './placement/whatIf';
+} from '../placement/balanceFix';
+import { mixesKeys } from '../placement/hashMixing';
+import { measureLoad } from '../placement/measureLoad';
+import { isUp, listWeights, nameOf } from '../placement/members';
+import type { Placement } from '../placement/placement';
+import { isPlainName } from '../placement/serverText';
+import type { KeyTraffic } from '../placement/traffic';
+import type { Preset, Server } from '../placement/types';
+import { EMPTY_WHAT_IF, tryWhatIf, type WhatIf } from '../placement/whatIf';
 import {
   findBusiest,
   findWorstFailure,
@@ -32,14 +30,16 @@ import {
   ROUNDING_ERROR,
   type Steps,
   sumLoads,
-} from './placement/worstFailure';
+} from '../placement/worstFailure';
 import {
   classifyUtilization,
   type RingRates,
   utilization,
   UTILIZATION_GOAL,
   type UtilizationLevel,
-} from './rates';
+} from '../rates';
+import { crowdsSimilarKeys, fitsOneServer } from './crowding';
+import type { Failover } from './failover';
 
 /**
  * The servers that really join have other names than ours. If those decide their points, a count

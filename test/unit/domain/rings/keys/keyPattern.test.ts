@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { expandPattern } from '../../../../src/domain/rings/keyPattern';
+import { expandPattern } from '../../../../../src/domain/rings/keys/keyPattern';
 
 const all = (pattern: string): string[] => {
   const { count, keyAt } = expandPattern(pattern);
