@@ -4,7 +4,7 @@ import type {
   HeadroomQuestion,
   RingHeadroom,
   UnknownHeadroom,
-} from '../../../src/domain/rings/headroom/headroom';
+} from '../../../src/domain/rings/headroom/verdict';
 import type { BalanceFix } from '../../../src/domain/rings/placement/balanceFix';
 import type { Strategy } from '../../../src/domain/rings/placement/strategies';
 import type { WhatIf } from '../../../src/domain/rings/placement/whatIf';

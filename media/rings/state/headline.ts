@@ -4,7 +4,7 @@ import { commaList, sentences } from '../../../src/domain/common/joinText';
 import { formatCount } from '../../../src/domain/common/numbers';
 import { formatTime } from '../../../src/domain/common/time';
 import { describeLeader } from '../../../src/domain/rings/descriptions';
-import { suggestLoadingKeys } from '../../../src/domain/rings/headroom/headroomText';
+import { suggestLoadingKeys } from '../../../src/domain/rings/headroom/wording';
 import { describeLogMismatch } from '../../../src/domain/rings/keys/logMismatch';
 import { formatRatio, sharePercent } from '../../../src/domain/rings/placement/loadLevel';
 import {

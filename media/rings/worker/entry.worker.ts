@@ -1,4 +1,4 @@
-import type { HeadroomQuestion } from '../../../src/domain/rings/headroom/headroom';
+import type { HeadroomQuestion } from '../../../src/domain/rings/headroom/verdict';
 import { type FromPlacer, KeyPlacer, type ToPlacer } from './keyPlacer';
 
 /**

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Random } from '../../../src/base/random';
 import { sum } from '../../../src/domain/common/arithmetic';
-import type * as Headroom from '../../../src/domain/rings/headroom/headroom';
+import type * as Headroom from '../../../src/domain/rings/headroom/verdict';
 import type * as Placements from '../../../src/domain/rings/placement/createPlacement';
 import { cpuMs } from '../../tools/vitest/cpuTime';
 import { ok, servers } from '../../unit/domain/rings/placement/place';
