@@ -1,10 +1,7 @@
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
-import type {
-  HeadroomQuestion,
-  RingHeadroom,
-  UnknownHeadroom,
-} from '../../../src/domain/rings/headroom/verdict';
+import type { HeadroomQuestion } from '../../../src/domain/rings/headroom/question';
+import type { RingHeadroom, UnknownHeadroom } from '../../../src/domain/rings/headroom/verdict';
 import type { BalanceFix } from '../../../src/domain/rings/placement/balanceFix';
 import type { Strategy } from '../../../src/domain/rings/placement/strategies';
 import type { WhatIf } from '../../../src/domain/rings/placement/whatIf';

@@ -1,4 +1,4 @@
-import type { HeadroomQuestion } from '../../../src/domain/rings/headroom/verdict';
+import type { HeadroomQuestion } from '../../../src/domain/rings/headroom/question';
 import { type FromPlacer, KeyPlacer, type ToPlacer } from './keyPlacer';
 
 /**

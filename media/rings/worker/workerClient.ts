@@ -1,9 +1,6 @@
 import { code } from 'worker:./entry.worker.ts';
-import type {
-  HeadroomQuestion,
-  RingHeadroom,
-  UnknownHeadroom,
-} from '../../../src/domain/rings/headroom/verdict';
+import type { HeadroomQuestion } from '../../../src/domain/rings/headroom/question';
+import type { RingHeadroom, UnknownHeadroom } from '../../../src/domain/rings/headroom/verdict';
 import type { BalanceFix } from '../../../src/domain/rings/placement/balanceFix';
 import type { Strategy } from '../../../src/domain/rings/placement/strategies';
 import type { RingKeyList } from '../../../src/protocol/ring';
