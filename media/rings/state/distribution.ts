@@ -1,4 +1,4 @@
-import { sum } from 'd3';
+import { greatest, sum } from 'd3';
 import { levelOf, type LoadLevel, ratioOf } from '../../../src/domain/rings/placement/loadLevel';
 import type { RingServer, RingSnapshot } from '../../../src/protocol/ring';
 import type { KeySummary } from './keySummary';
@@ -63,66 +63,91 @@ export interface Distribution extends Pick<
  * @param hasRates whether the table compares the shares with a capacity, instead of with fair shares
  */
 export function computeDistribution(
-  { servers, after, isAssigned, policy, hasUnknownShares }: RingSnapshot,
+  snapshot: RingSnapshot,
   keys: KeySummary | undefined,
   colors: ColorIndexes = new Map(),
   hasRates = false,
 ): Distribution {
-  // Without hashing, every share is fair. With rates, the largest share uses the most capacity.
-  const ranksByShare = policy !== undefined || hasRates;
+  const { isAssigned, policy, hasUnknownShares } = snapshot;
   const loadedKeys = keys !== undefined && keys.total > 0 ? keys : undefined;
-  const measured = after?.isMeasurable ? loadedKeys : undefined;
-  const computed = after?.unknown ? undefined : (after?.moved ?? 0);
+  const byIndex = listShares(snapshot, loadedKeys, colors);
+  // Without hashing, every share is fair. With rates, the largest share uses the most capacity.
+  const ranking = policy !== undefined || hasRates ? BY_SHARE : BY_RATIO;
+  // Shards stay in the order of their ranges.
+  const all = isAssigned ? byIndex : byIndex.toSorted((a, b) => ranking.now(b) - ranking.now(a));
+  const active = all.filter(({ fair }) => fair > 0);
+  return {
+    all,
+    byIndex,
+    mostLoaded: greatest(active, ranking.after),
+    isColored: colors.size > 0,
+    isWeighted: active.some(({ fair }) => fair !== active[0]?.fair),
+    isHashed: policy === undefined,
+    hasUnknownShares,
+    moved: findMoved(snapshot, loadedKeys),
+    ...pickKeyFigures(loadedKeys),
+    hasFailed: keys?.hasFailed,
+    mismatch: keys?.mismatch,
+    fullestPartition: keys?.fullestPartition,
+  };
+}
+
+/** A measure of a server's load, without and with the what-if. */
+type Ranking = Record<'now' | 'after', (share: ServerShare) => number>;
+
+const BY_SHARE: Ranking = { now: ({ now }) => now, after: ({ after }) => after };
+const BY_RATIO: Ranking = {
+  now: ({ now, server }) => ratioOf(now, server.fair),
+  after: ({ ratio }) => ratio,
+};
+
+/** Lists the servers' shares of the loaded keys or, without any, of the hash space. */
+function listShares(
+  { servers, after: change }: RingSnapshot,
+  keys: KeySummary | undefined,
+  colors: ColorIndexes,
+): ServerShare[] {
   const names = shortenNames(servers.map(({ label }) => label));
-  const all = servers.map((server, index): ServerShare & { readonly before: number } => {
-    const now = loadedKeys ? (loadedKeys.loads[index] ?? 0) : server.share;
-    const later = loadedKeys ? loadedKeys.loadsAfter?.[index] : server.after?.share;
-    const share = later ?? now;
-    const fair = server.after?.fair ?? server.fair;
-    const ratio = ratioOf(share, fair);
+  const measured = change?.isMeasurable ? keys : undefined;
+  return servers.map((server, index) => {
+    const now = keys ? (keys.loads[index] ?? 0) : server.share;
+    const after = (keys ? keys.loadsAfter?.[index] : server.after?.share) ?? now;
     const color = colors.get(server.address);
     return {
       index,
       server,
       name: names[index] ?? '',
       now,
-      after: share,
+      after,
       gain: (measured ? measured.gains[index] : server.after?.gain) ?? 0,
       loss: (measured ? measured.losses[index] : server.after?.loss) ?? 0,
-      fair,
-      ratio,
-      level: fair > 0 || share > 0 ? levelOf(ratio) : 'fair',
+      ...compareWithFair(after, server.after?.fair ?? server.fair),
       color: color === undefined ? undefined : toCssColor(color),
-      before: ranksByShare ? now : ratioOf(now, server.fair),
     };
   });
-  const byIndex = [...all];
-  // Shards stay in the order of their ranges.
-  if (!isAssigned) all.sort((a, b) => b.before - a.before || a.index - b.index);
+}
 
-  const active = all.filter(({ fair }) => fair > 0);
-  const load = ranksByShare ? 'after' : 'ratio';
-  return {
-    isHashed: policy === undefined,
-    hasUnknownShares,
-    all,
-    byIndex,
-    isColored: colors.size > 0,
-    isWeighted: active.some(({ fair }) => fair !== active[0]?.fair),
-    mostLoaded: all.reduce<ServerShare | undefined>(
-      (top, server) => (server.fair > 0 && server[load] > (top?.[load] ?? -1) ? server : top),
-      undefined,
-    ),
-    // Until the worker answers, the summary is the one from before the change.
-    moved: measured ? measured.loadsAfter && sum(measured.losses) : computed,
-    keys: loadedKeys?.total ?? 0,
-    requests: loadedKeys?.requests ?? 0,
-    density: loadedKeys?.density ?? new Float64Array(),
-    drawn: loadedKeys?.drawn ?? [],
-    peak: loadedKeys?.peak,
-    hasFailed: keys?.hasFailed,
-    mismatch: keys?.mismatch,
-    fullestPartition: keys?.fullestPartition,
-    hotKeys: loadedKeys?.hotKeys ?? [],
-  };
+function compareWithFair(
+  share: number,
+  fair: number,
+): Pick<ServerShare, 'fair' | 'ratio' | 'level'> {
+  const ratio = ratioOf(share, fair);
+  return { fair, ratio, level: fair > 0 || share > 0 ? levelOf(ratio) : 'fair' };
+}
+
+function findMoved({ after }: RingSnapshot, keys: KeySummary | undefined): number | undefined {
+  if (!after) return 0;
+  // Until the worker answers, the summary is the one from before the change.
+  if (keys && after.isMeasurable) return keys.loadsAfter && sum(keys.losses);
+  return after.unknown ? undefined : (after.moved ?? 0);
+}
+
+function pickKeyFigures(keys: KeySummary | undefined) {
+  if (!keys) {
+    const density = new Float64Array();
+    return { keys: 0, requests: 0, density, drawn: [], peak: undefined, hotKeys: [] };
+  }
+
+  const { total, requests, density, drawn, peak, hotKeys } = keys;
+  return { keys: total, requests, density, drawn, peak, hotKeys };
 }
