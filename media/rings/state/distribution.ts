@@ -139,7 +139,7 @@ function findMoved({ after }: RingSnapshot, keys: KeySummary | undefined): numbe
   if (!after) return 0;
   // Until the worker answers, the summary is the one from before the change.
   if (keys && after.isMeasurable) return keys.loadsAfter && sum(keys.losses);
-  return after.unknown ? undefined : (after.moved ?? 0);
+  return after.unknown ? undefined : after.moved;
 }
 
 function pickKeyFigures(keys: KeySummary | undefined) {
