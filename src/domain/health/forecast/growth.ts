@@ -2,6 +2,9 @@
 // all the peaks tells. But if they fall again and again, as after cleanups, only the top of each
 // cycle can reach the limit, so the regression goes through those tops instead.
 //
+// Such falls make a *sawtooth* if the peaks climb gradually in between, and each fall undoes most of
+// that. A *turn* is a change of the slope.
+//
 // A `day` counts from now, so it is negative in the past. A number that is marked as "tuned" has no
 // derivation. It was chosen by experiment, as the method was tuned on generated and real histories.
 // Its comment says what it is for, but a nearby value may do as well.

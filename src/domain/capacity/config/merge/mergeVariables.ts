@@ -33,7 +33,7 @@ interface PlannedVariable extends Readonly<Entry> {
 }
 
 /**
- * Merges the generated variables in `text` into the shell script `now`. Each of them meets one of
+ * Merges the variables in `generated` into the shell script `existing`. Each of them meets one of
  * three cases:
  *
  * - The script has the line that the plan wrote last time, so that line is replaced.
@@ -43,15 +43,20 @@ interface PlannedVariable extends Readonly<Entry> {
  *
  * The script's *record* tells our lines from the user's. It is a comment with the hashes of the
  * values that the plan wrote, and a handwritten script has none.
+ * @param withheld variables that the script may set in a way that we can't see
  */
-export function mergeVariables(now: string, text: string, withheld: readonly string[]): string {
-  const record = readRecord(now);
-  const script = parseScript(now);
+export function mergeVariables(
+  existing: string,
+  generated: string,
+  withheld: readonly string[],
+): string {
+  const record = readRecord(existing);
+  const script = parseScript(existing);
   const written: [string, string][] = [];
   // Later variables use earlier ones, so a missing one must go above those that follow it. Working
   // from the last to the first, we always know which entry that is.
   let following: Entry | undefined;
-  for (const { key, value, reasons, line } of listPlannedVariables(text).reverse()) {
+  for (const { key, value, reasons, line } of listPlannedVariables(generated).reverse()) {
     const ours = findRecordedEntry(script, key, record?.get(key));
     const theirs = findAssignment(script, key);
     const isMissing = !theirs && !withheld.includes(key);
