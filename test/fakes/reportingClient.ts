@@ -9,7 +9,7 @@ import { CONNECTED } from './client';
 export const reportingClient = (config: string | undefined): ZkClient =>
   ({
     state: CONNECTED,
-    lastZxid: 0n,
+    lastZxid: 1n,
     sync: () => Promise.resolve(),
     statTopLevel: () => Promise.resolve({ stats: [], isComplete: true }),
     getConfig: () =>

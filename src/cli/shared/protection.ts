@@ -52,8 +52,8 @@ export async function findProtection(
     identity,
     others.filter(isProtected),
   );
-  // A standalone server names no machine, so a bare local port may be a tunnel to any connection
-  // that has never been opened.
+  // An empty member list names no machine, so a bare local port may be a tunnel to any connection
+  // that has never been opened. That holds whether or not the server is really standalone.
   const isAnonymous = !saved && subject.isForwardable && identity?.members?.length === 0;
   return decideProtection(
     { ...subject, identity },

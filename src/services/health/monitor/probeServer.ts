@@ -3,6 +3,7 @@ import * as l10n from '../../../base/l10n';
 import { SLOW_COMMIT } from '../../../domain/findings/thresholds';
 import { PROBE_TIMEOUT_MS } from '../../../domain/health/monitoring/probeRules';
 import type { OpenedSelfReport, SelfReport } from '../../../domain/health/monitoring/selfReport';
+import { isProvablyStandalone } from '../../../domain/znodes/connection/identity';
 import { displayName } from '../../../domain/znodes/displayName';
 import { ROOT } from '../../../domain/znodes/path';
 import { type DynamicConfig, parseDynamicConfig } from '../../../zk/admin/dynamicConfig';
@@ -72,8 +73,9 @@ async function readSelfReport(
         : parseDynamicConfig(new TextDecoder().decode(config.data));
     const selfReport = { kind: 'opened', at, sessionId: state.sessionId, list } as const;
     // A standalone server has no local sessions, so opening ours was already a commit.
-    const result =
-      list?.members.length === 0 ? [] : await client.transaction([CHECK], options).catch(orRefusal);
+    const result = isProvablyStandalone(list?.members, client.lastZxid)
+      ? []
+      : await client.transaction([CHECK], options).catch(orRefusal);
     // A transaction that an ACL denies is committed too, as an error.
     const hasCommitted = Array.isArray(result) || result.code === 'NoAuth';
     const commitMs = isTimed && hasCommitted ? await timeCommits(client, stop) : undefined;

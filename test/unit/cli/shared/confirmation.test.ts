@@ -36,6 +36,14 @@ it('needs no flag for a standalone server on this machine', async () => {
   await expect(confirmChange(await resolveTarget('localhost:2', ''))).resolves.toBeUndefined();
 });
 
+it('does not take a leader without members for standalone, or doubt it any less', async () => {
+  const target = await resolveTarget('localhost:5', '');
+  Object.assign(target.client, { lastZxid: 0x1_0000_0005n });
+  expect(await namesToConfirm(target)).toEqual(['localhost:5']);
+  saveConnections([PROD]);
+  await expect(confirmChange(target)).rejects.toThrow('may lead to the ensemble of prod.');
+});
+
 it('asks once about a standalone server if production has never been opened', async () => {
   saveConnections([PROD, { ...PROD, id: 'eu', connectString: '203.0.113.2' }]);
   const target = await resolveTarget('localhost:2', '');

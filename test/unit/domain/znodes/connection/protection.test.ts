@@ -6,6 +6,7 @@ import {
   compareData,
   compareEnsembles,
   type EnsembleIdentity,
+  isProvablyStandalone,
   parseIdentity,
   type Verdict,
 } from '../../../../../src/domain/znodes/connection/identity';
@@ -46,6 +47,26 @@ const HIDDEN = { isComplete: false };
 /** It had more top-level znodes than it lists. The newest is from zxid 500 on day 5. */
 const CUT = read(10, FQDN, OLD, { newestZnode: { czxid: '500', ctime: 5 * DAY_MS } });
 const OPAQUE = read(20, undefined, [], HIDDEN);
+const ELECTED = { zxid: String(0x1_0000_0005n) };
+
+it.each<[string, boolean, string[] | undefined, bigint]>([
+  ['a server without members or elections', true, [], 5n],
+  ['an ensemble', false, ['zk1'], 0x1_0000_0005n],
+  ['a leader that used to be standalone', false, [], 0x1_0000_0005n],
+  ['Keeper, which has no epochs', false, ['keeper1'], 5n],
+  ['3.4, or a hidden configuration', false, undefined, 5n],
+  ['a disconnected client', false, [], 0n],
+])('isProvablyStandalone for %s is %s', (_, expected, members, zxid) => {
+  expect(isProvablyStandalone(members, zxid)).toBe(expected);
+});
+
+it('is unsure about a local port whose leader lists no members and hides its znodes', () => {
+  const other = { id: 'prod', production: true } as ConnectionProfile;
+  const findUnsure = (identity: EnsembleIdentity) =>
+    decideProtection({ isForwardable: true, identity }, [{ other, sharesAddress: false }]).unsure;
+  expect(findUnsure(read(20, '', [], { ...HIDDEN, ...ELECTED }))).toEqual([other]);
+  expect(findUnsure(read(20, '', [], HIDDEN))).toEqual([]);
+});
 
 // prettier-ignore
 it.each<[string, EnsembleIdentity, EnsembleIdentity, Verdict, Verdict]>([
@@ -53,6 +74,7 @@ it.each<[string, EnsembleIdentity, EnsembleIdentity, Verdict, Verdict]>([
   ['a resize', read(10, FQDN, OLD), read(20, 'b.corp.example,c.corp.example', OLD), 'same', 'same'],
   ['a resize on this machine', read(10, '', OLD), read(20, 'localhost', OLD), 'same', 'same'],
   ['an unreadable configuration', read(10, FQDN, OLD), read(20, undefined, OLD), 'same', 'same'],
+  ['a leader that used to be standalone', read(10, FQDN, OLD), read(20, '', OLD, ELECTED), 'same', 'same'],
   ['a backup restored locally', read(10, FQDN, OLD), read(20, '', OLD), 'unsure', 'unsure'],
   ['a rebuild on the same machines', read(10, FQDN, OLD), read(20, FQDN, [[2, 15]]), 'same', 'different'],
   ['a rebuild, or a new namespace', read(10, PODS, OLD), read(20, PODS, [[2, 15]]), 'unsure', 'different'],

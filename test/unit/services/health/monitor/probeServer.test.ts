@@ -34,3 +34,21 @@ it.each([
     { commitMs },
   ]);
 });
+
+it.each([
+  ['trusts the session of a standalone server as a commit', 5n, 0],
+  ['asks a leader that lists no members for a commit', 0x1_0000_0005n, 1],
+])('%s', async (_, lastZxid, commits) => {
+  const transaction = vi.fn<() => Promise<never[]>>().mockResolvedValue([]);
+  const client = {
+    state: { kind: 'connected', sessionId: 1n },
+    lastZxid,
+    connect: () => Promise.resolve(),
+    close: () => Promise.resolve(),
+    getConfig: () => Promise.resolve({ data: new Uint8Array() }),
+    transaction,
+  } as unknown as ZkClient;
+  const target = { address: 's1', sessions: 1, isWithheld: false, createClient: () => client };
+  await probeServer(target, () => 0, new AbortController().signal);
+  expect(transaction).toHaveBeenCalledTimes(commits);
+});
