@@ -112,10 +112,7 @@ describe('a standalone server', () => {
     return [{ path: top, data: String(data), acl: await kazoo.getAcl(top) }, ...below.flat()];
   }
 
-  longIt.each([
-    ['an import', 'import FILE @ /killed/new'],
-    ['a deletion', 'rm -r @ /killed/old'],
-  ])('gets its znodes back after %s is killed partway', async (_, line) => {
+  async function killAndUndo(line: string): Promise<void> {
     const kazoo = await openKazoo(standalone);
     await run(`import FILE ${standalone.connectString} /killed/old`);
     onTestFinished(() => kazoo.delete('/killed', { recursive: true }));
@@ -147,7 +144,14 @@ describe('a standalone server', () => {
     const { code, stderr } = await zkwUndo([at]);
     expect(code, stderr).toBe(0);
     expect(await readSubtree(kazoo, '/killed')).toEqual(before);
-  });
+  }
+
+  longIt('is restored by an undo after an import is killed partway', () =>
+    killAndUndo('import FILE @ /killed/new'),
+  );
+  longIt('is restored by an undo after a deletion is killed partway', () =>
+    killAndUndo('rm -r @ /killed/old'),
+  );
 });
 
 it('an ensemble of three keeps the usual pace', async () => {
