@@ -2,7 +2,7 @@ import { afterAll, expect, it } from 'vitest';
 import { startProxy, type Proxy } from '../tools/zookeeper/proxy.mjs';
 import { createChurnData, repeat, startChurn } from '../ui/support/churn';
 import { connect, disconnect, local, openScene } from '../ui/support/scene';
-import { inTurns, quantile, record } from './measure';
+import { inTurns, median, quantile, record } from './measure';
 
 const ROUNDS = 5;
 /** The rows that the tree shows at first. */
@@ -24,18 +24,21 @@ const EXPAND = `async (label) => {
   return performance.now() - start;
 }`;
 
-/** Like `EXPAND`, for a closed connection. It ends when a znode's row is drawn. */
+/** Like `EXPAND`, for a closed connection. It ends when a top-level row shows its value. */
 const CONNECT = `async (label) => {
   const rows = () => [...document.querySelectorAll('.sidebar .monaco-list-row')];
   const find = (name) => rows().find((row) => row.querySelector('.label-name')?.textContent === name);
   const start = performance.now();
   find(label).click();
-  while (!find('calm')) await new Promise((drawn) => requestAnimationFrame(drawn));
+  while (find('color')?.querySelector('.label-description')?.textContent !== 'blue') {
+    await new Promise((drawn) => requestAnimationFrame(drawn));
+  }
   return performance.now() - start;
 }`;
 
 /** Page script that records when the row `value` first shows each number. */
 const WATCH_ROW = `(() => {
+  if (globalThis.shown) return;
   const list = document.querySelector('.part.sidebar .monaco-list-rows');
   globalThis.shown = [];
   new MutationObserver(() => {
@@ -49,6 +52,7 @@ let link!: Proxy;
 const scene = await openScene({
   data: async (kazoo) => {
     await createChurnData(kazoo);
+    await kazoo.create('/color', 'blue');
     for (let round = 0; round < ROUNDS; round++) {
       for (const [name, children] of [
         ['narrow', PAGE],
@@ -66,18 +70,27 @@ afterAll(() => scene.close().finally(() => link.stop()));
 const { workbench, kazoo } = scene;
 const { page } = workbench;
 
-it('shows the first rows after connecting', async () => {
-  const timeAt = (roundTripMs: number) => async () => {
-    link.latency(roundTripMs / 2);
-    const ms = await page.evaluate<number>(`(${CONNECT})('Local')`);
-    link.latency(0);
-    await disconnect(workbench);
-    return ms;
-  };
+const timeConnecting = (roundTripMs: number) => async () => {
+  link.latency(roundTripMs / 2);
+  const ms = await page.evaluate<number>(`(${CONNECT})('Local')`);
+  link.latency(0);
+  await disconnect(workbench);
+  return ms;
+};
 
-  const times = await inTurns(ROUNDS, { ours: timeAt(80), theirs: timeAt(0) });
+it('shows the first rows after connecting', async () => {
+  const times = await inTurns(ROUNDS, { ours: timeConnecting(80), theirs: timeConnecting(0) });
   const what = 'tree: connect at 80 ms, to the first rows';
   record({ ...times, what, unit: 'ms', against: 'the same nearby', target: 2 });
+});
+
+it('connects from afar in few round trips', async () => {
+  // At this distance, the time for drawing is too short to be mistaken for a round trip.
+  const roundTripMs = 500;
+  const times = await inTurns(3, { far: timeConnecting(roundTripMs), near: timeConnecting(0) });
+  const ours = Math.round((times.far - times.near) / roundTripMs);
+  const what = 'tree: connect, to the first rows';
+  record({ what, unit: 'round trips', ours, against: 'its budget', theirs: 7, target: 1 });
 });
 
 it('expands a znode with many children as fast as one with a page of them', async () => {
@@ -98,27 +111,41 @@ it('expands a znode with many children as fast as one with a page of them', asyn
   record({ ...times, what, unit: 'ms', against: `${PAGE} children`, target: 2 });
 });
 
+/** When each write to the row `value` was sent. A write's value is its position here, from 1. */
+const sentAt: number[] = [];
+
+/** Returns the times from each of some writes until the row shows that value or a newer one. */
+async function timeWrites(count: number, perSecond: number): Promise<number[]> {
+  await page.evaluate(WATCH_ROW);
+  const first = sentAt.length;
+  const write = () => kazoo.set('/calm/value', String(sentAt.push(Date.now())));
+  const stop = repeat(perSecond, write);
+  await expect.poll(() => sentAt.length, { timeout: 60_000 }).toBeGreaterThan(first + count);
+  await stop();
+  await expect.poll(() => page.evaluate('shown.at(-1)?.value')).toBe(sentAt.length);
+  const shown = await page.evaluate<{ value: number; at: number }[]>('shown');
+  const delays = sentAt.map((at, i) => (shown.find(({ value }) => value > i)?.at ?? NaN) - at);
+  return delays.slice(first);
+}
+
+it('shows a single write from afar in its row', async () => {
+  await connect(workbench);
+  await workbench.expand('Local', 'calm');
+  link.latency(40);
+  // Each write is shown before the next one is sent.
+  const ours = median(await timeWrites(20, 0.9));
+  link.latency(0);
+  const what = 'tree: a write shows at 80 ms';
+  record({ what, unit: 'ms, median', ours, against: 'its budget', theirs: 400, target: 1 });
+});
+
 it('shows a write in its row, while another expanded znode keeps changing', async () => {
   for (const name of ['calm', 'churn']) await workbench.expand('Local', name);
-  await page.evaluate(WATCH_ROW);
   link.latency(20);
-  const sentAt: number[] = [];
-  /** Returns the p95 of the time from a write until the row shows that value or a newer one. */
-  const timeWrites = async (): Promise<number> => {
-    const first = sentAt.length;
-    const write = () => kazoo.set('/calm/value', String(sentAt.push(Date.now())));
-    const stop = repeat(WRITES_PER_SECOND, write);
-    await expect.poll(() => sentAt.length, { timeout: 60_000 }).toBeGreaterThan(first + WRITES);
-    await stop();
-    await expect.poll(() => page.evaluate('shown.at(-1)?.value')).toBe(sentAt.length);
-    const shown = await page.evaluate<{ value: number; at: number }[]>('shown');
-    const delays = sentAt.map((at, i) => (shown.find(({ value }) => value > i)?.at ?? NaN) - at);
-    return quantile(delays.slice(first), 0.95);
-  };
-
-  const theirs = await timeWrites();
+  const findP95 = async () => quantile(await timeWrites(WRITES, WRITES_PER_SECOND), 0.95);
+  const theirs = await findP95();
   const stopChurn = await startChurn(scene.server, 200);
-  const ours = await timeWrites().finally(stopChurn);
+  const ours = await findP95().finally(stopChurn);
   const what = 'tree: a write shows amid 200 changes/s';
   record({ what, unit: 'ms, p95', ours, against: 'no other changes', theirs, target: 3 });
 });

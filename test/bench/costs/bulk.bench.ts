@@ -1,17 +1,14 @@
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { closeAll, connected } from '../../integration/engineSupport';
 import { program } from '../../integration/zkwProcess';
 import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs';
-import { chooseTwoCores } from '../cpu';
 import { createZnodes, type Znode } from '../createZnodes';
-import { inTurns, quantile, record } from '../measure';
+import { inTurns, record } from '../measure';
+import { startOtherClient } from '../otherClient';
 import { runNode } from './runNode';
 
 const CHILDREN = 1_000;
@@ -99,31 +96,10 @@ it('exports, compares and imports 200,000 znodes', async () => {
   }
 });
 
-/** Returns the arguments with which `taskset` runs Node.js on one core. */
-const nodeOn = (core: string, ...args: string[]) => ['-c', core, process.execPath, ...args];
-
 it('leaves room for another client’s writes at the default rate', async () => {
   const { connectString } = server;
-  // zkw usually runs on another machine. On shared cores, even a process that sends no requests and
-  // has the lowest priority raises the p99 to about 4 ms, so we would be measuring the scheduler.
-  const [serverCore, ownCore] = chooseTwoCores();
-  execFileSync('taskset', ['--all-tasks', '-cp', serverCore, `${server.pid}`]);
-  const script = join(import.meta.dirname, 'writeLatency.mjs');
-  const writer = spawn('taskset', nodeOn(serverCore, script, connectString, '/written'));
-  onTestFinished(() => void writer.kill());
-  const latencies: number[] = [];
-  const lines = createInterface(writer.stdout).on('line', (ms) => latencies.push(Number(ms)));
-  await once(lines, 'line');
-  const p99 = (task: () => Promise<unknown>) => async () => {
-    latencies.length = 0;
-    await task();
-    return quantile(latencies, 0.99);
-  };
-
-  const zkw = async (...args: string[]): Promise<void> => {
-    const child = spawn('taskset', nodeOn(ownCore, program, ...args), { stdio: 'ignore' });
-    expect(await once(child, 'exit')).toEqual([0, null]);
-  };
+  const { measureP99, runZkwApart: zkw } = await startOtherClient(server, '/written');
+  const p99 = (task: () => Promise<unknown>) => () => measureP99(task);
 
   let copies = 0;
   const tasks = {
