@@ -185,7 +185,6 @@ function together(
 ): void {
   const runs = new Map<string, Promise<void>>();
   beforeAll(async () => {
-    for (const server of ensemble.servers) await server.waitUntil('serving');
     for (const [name, runCase] of Object.entries(cases)) runs.set(name, runCase());
 
     const ended = Promise.allSettled(runs.values());
@@ -286,7 +285,7 @@ function freezeDuring(
 ): void {
   let roles: Record<Role, ZkServer>;
   beforeAll(async () => {
-    for (const server of ensemble.servers) await server.waitUntil('serving');
+    await ensemble.waitUntilWhole();
 
     const leader = await ensemble.leader();
     const followers = ensemble.servers.filter((server) => server !== leader);

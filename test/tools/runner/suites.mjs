@@ -31,6 +31,7 @@ export const UI_FEATURES = [
   'ensemble',
   'environments',
   'focus',
+  'frozen',
   'health',
   'history',
   'keys',

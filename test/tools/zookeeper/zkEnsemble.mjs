@@ -1,6 +1,7 @@
 // @ts-check
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { fourLetterWord } from './fourLetterWord.mjs';
 
 const POLL_MS = 25;
 
@@ -45,6 +46,24 @@ export class ZkEnsemble {
 
       await sleep(POLL_MS);
     }
+  }
+
+  /**
+   * Waits until all other members follow the leader. A server that has just thawed still claims its
+   * old role. If the leader froze while it was rejoining, an election could take until `initLimit`.
+   */
+  async waitUntilWhole() {
+    const deadline = Date.now() + 30_000;
+    for (;;) {
+      const { host, port } = await this.leader();
+      const metrics = await fourLetterWord(host, port, 'mntr').catch(() => '');
+      const followers = Number(/^zk_synced_followers\s(\d+)$/m.exec(metrics)?.[1]);
+      if (followers === this.servers.length - 1) break;
+      if (Date.now() > deadline) throw new Error(`The leader has ${followers} synced followers.`);
+      await sleep(POLL_MS);
+    }
+
+    for (const server of this.servers) await server.waitUntil('serving');
   }
 
   /** Stops every member and removes its directory. */
