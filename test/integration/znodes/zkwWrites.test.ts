@@ -10,8 +10,12 @@ import { patroniTree, solrState, solrTree, type FixtureTree } from '../../fixtur
 import { AWKWARD_NAMES } from '../../fixtures/unusualZnodes';
 import { startKazoo, type Kazoo } from '../../tools/oracles/kazoo.mjs';
 import { saveConnections } from '../../tools/zkw/savedConnections';
+import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import { emptyServer } from '../emptyServer';
 import { parseJsonLines, zkwInProcess, zkwUndo } from '../zkwProcess';
+
+/** The opcodes of `delete` and `multi`. */
+const DELETES = [2, 14];
 
 let address: string;
 let kazoo: Kazoo;
@@ -267,6 +271,28 @@ describe('zkw rm', () => {
     expect(await run('rm', '-r', '/midway', '--force')).toEqual(
       failure(1, /Not applied: 2\.\n.*deleted 2; change \w+\n$/),
     );
+  });
+
+  it('says to stop the program that creates new children, without a count that omits them', async () => {
+    await kazoo.create('/busy/first', '', { makepath: true });
+    const proxy = await startProxy(await emptyServer());
+    onTestFinished(() => proxy.stop());
+    proxy.onRequest = ({ type }) => {
+      if (DELETES.includes(Number(type))) proxy.freeze();
+    };
+
+    const deleting = runAt(proxy.connectString, 'rm', '-r', '/busy');
+    await vi.waitUntil(
+      () => proxy.requests.some(({ type }) => DELETES.includes(Number(type))),
+      30_000,
+    );
+    await kazoo.create('/busy/second');
+    proxy.onRequest = () => undefined;
+    proxy.resume();
+    expect(await deleting).toEqual(
+      failure(1, /\/busy has new children\. If new children keep coming, first stop the program/),
+    );
+    expect(await kazoo.children('/busy')).toContain('second');
   });
 });
 

@@ -333,6 +333,20 @@ describe('the delete command', () => {
     expect(client.paths()).toEqual(['/', '/app', '/app/a', '/app/b', '/leaf']);
   });
 
+  it('says to stop the program that creates new children, without a count that omits them', async () => {
+    const asking = as('yes');
+    const confirm = user.confirm.bind(user);
+    user.confirm = async (question) => {
+      await client.create(path('/app/new'), Buffer.from('theirs'));
+      return confirm(question);
+    };
+
+    await deleteZnodes(places('/app'), asking);
+    expect(user.notices[0]?.message).toBe(
+      'The deletion stopped: /app has new children. Deleted: 3. If new children keep coming, first stop the program that creates them.',
+    );
+  });
+
   it('can be undone once, after a preview of what is not restored', async () => {
     await deleteZnodes(places('/app'), as('yes'));
     await undoLastChange(as('yes'));
