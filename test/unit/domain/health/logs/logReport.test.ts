@@ -532,6 +532,13 @@ describe('a generic network error', () => {
     expect(problems(explain(recorded(name)))).toEqual([]);
   });
 
+  it('leads to the published port if a connection is refused', () => {
+    const [finding] = explain(
+      'WARN ClientCnxn: failed\njava.net.ConnectException: Connection refused',
+    ).findings;
+    expect(finding?.remedy[0]?.text).toMatch(/Between containers, .* not the published one/);
+  });
+
   it.each([
     ['java.net.ConnectException: Connection refused', 'warning cannot-connect'],
     ['java.net.UnknownHostException: a', 'error unknown-host'],
