@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, expect, it } from 'vitest';
 import { startProxy, type Proxy } from '../tools/zookeeper/proxy.mjs';
 import { createChurnData, repeat, startChurn } from '../ui/support/churn';
@@ -7,9 +8,12 @@ import { inTurns, median, quantile, record } from './measure';
 const ROUNDS = 5;
 /** The rows that the tree shows at first. */
 const PAGE = 200;
-const WRITES = 100;
-/** Doesn't divide the intervals between refreshes, so that the writes meet every phase. */
-const WRITES_PER_SECOND = 7;
+const WRITES = 40;
+/**
+ * Doesn't divide the intervals between refreshes, so that the writes meet every phase. A much faster
+ * value would be drawn only once a second.
+ */
+const WRITES_PER_SECOND = 1.7;
 
 /** Timed inside the page to exclude Playwright's round trips. */
 const EXPAND = `async (label) => {
@@ -148,4 +152,39 @@ it('shows a write in its row, while another expanded znode keeps changing', asyn
   const ours = await findP95().finally(stopChurn);
   const what = 'tree: a write shows amid 200 changes/s';
   record({ what, unit: 'ms, p95', ours, against: 'no other changes', theirs, target: 3 });
+});
+
+it('shows a ticking value at once, and the last change of a faster one', async () => {
+  await connect(workbench);
+  await workbench.expand('Local', 'calm');
+  link.latency(0);
+  await page.evaluate(WATCH_ROW);
+  let value = 1_000;
+  /** Writes `count` values, and returns the time until the row shows the last one. */
+  const timeLastWrite = (perSecond: number, count: number) => async () => {
+    // The pause ends the previous series.
+    await sleep(1_500);
+    let sentAt = 0;
+    for (let i = 0; i < count; i++) {
+      if (i > 0) await sleep(1_000 / perSecond);
+      sentAt = Date.now();
+      await kazoo.set('/calm/value', String(++value));
+    }
+
+    await expect.poll(() => page.evaluate('shown.at(-1)?.value')).toBe(value);
+    return (await page.evaluate<number>('shown.at(-1).at')) - sentAt;
+  };
+
+  const cases = [
+    {
+      what: 'tree: a value that ticks once a second shows',
+      ours: timeLastWrite(1, 7),
+      target: 1.5,
+    },
+    { what: 'tree: the last of 10 changes/s shows', ours: timeLastWrite(10, 23), target: 5 },
+  ];
+  for (const { ours, ...row } of cases) {
+    const times = await inTurns(ROUNDS, { ours, theirs: timeLastWrite(1, 1) });
+    record({ ...row, ...times, unit: 'ms', against: 'a single change' });
+  }
 });
