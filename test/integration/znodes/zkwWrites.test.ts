@@ -11,12 +11,14 @@ import { AWKWARD_NAMES } from '../../fixtures/unusualZnodes';
 import { startKazoo, type Kazoo } from '../../tools/oracles/kazoo.mjs';
 import { saveConnections } from '../../tools/zkw/savedConnections';
 import { startProxy } from '../../tools/zookeeper/proxy.mjs';
+import type { ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';
 import { parseJsonLines, zkwInProcess, zkwUndo } from '../zkwProcess';
 
 /** The opcodes of `delete` and `multi`. */
 const DELETES = [2, 14];
 
+let server: ZkServer;
 let address: string;
 let kazoo: Kazoo;
 
@@ -67,7 +69,8 @@ async function buildVariedTree(top: string): Promise<void> {
 }
 
 beforeAll(async () => {
-  address = (await emptyServer()).connectString;
+  server = await emptyServer();
+  address = server.connectString;
   kazoo = await startKazoo(address, { auth: [['digest', 'bob:secret']] });
 });
 afterEach(() => vi.unstubAllEnvs());
@@ -275,7 +278,7 @@ describe('zkw rm', () => {
 
   it('says to stop the program that creates new children, without a count that omits them', async () => {
     await kazoo.create('/busy/first', '', { makepath: true });
-    const proxy = await startProxy(await emptyServer());
+    const proxy = await startProxy(server);
     onTestFinished(() => proxy.stop());
     proxy.onRequest = ({ type }) => {
       if (DELETES.includes(Number(type))) proxy.freeze();
