@@ -11,6 +11,7 @@ import type { Kazoo } from '../tools/oracles/kazoo.mjs';
 import { OUTPUT, startWorkbench } from '../tools/vscode/server.mjs';
 import { PLAIN_EDITORS } from '../tools/vscode/settings.mjs';
 import { Desktop } from './support/desktop';
+import { holdLink } from './support/remoteDelay';
 import { openScene } from './support/scene';
 import type { Workbench } from './support/workbench';
 
@@ -139,6 +140,62 @@ describe.for(['newest', 'oldest'] as const)(
       await expect.poll(() => readZnode('/timeout')).toBe('timeout=45');
       expect((await kazoo.get('/timeout')).stat.version).toBe(1);
     }
+
+    /** Presses a command's key, and moves on before the extension host has heard of it. */
+    async function pressAndMoveOn(key: string, command: string, moveOn: () => Promise<void>) {
+      const link = await holdLink(main.page);
+      await desktop.press(key);
+      await link.waitFor(command);
+      await moveOn();
+      await link.release();
+    }
+
+    it.for(['a new window', 'a reloaded window'])(
+      'writes the draft that the first Ctrl+S of %s was pressed in',
+      async (kind) => {
+        const group = (at: number) => `.editor-group-container >> nth=${at} >>`;
+        await openZnode('timeout');
+        await openZnode('pool');
+        await main.run('View: Move Editor into Next Group');
+        await main.page
+          .locator(`${group(1)} .view-lines`)
+          .getByText(UNCHANGED.pool)
+          .waitFor();
+        if (kind === 'a reloaded window') {
+          // Now the restored editors activate the extension, while the window is still starting.
+          await main.reload();
+          await main.row('Local').filter({ hasText: 'not connected' }).click();
+        }
+
+        for (const [at, text] of [UNCHANGED.timeout, UNCHANGED.pool].entries()) {
+          await main.page
+            .locator(`${group(at)} .view-lines`)
+            .getByText(text)
+            .waitFor();
+        }
+
+        await typeIn(main, 'timeout=', group(0));
+        await typeIn(main, 'size=2', group(1));
+        await pressAndMoveOn('ctrl+s', 'znode.save', async () => {
+          await desktop.press('ctrl+1');
+          await main.editor('timeout').waitFor();
+        });
+        await expectStored({ pool: 'size=2' });
+        await unsavedTab(main, 'pool').waitFor({ state: 'detached' });
+        expect(await unsavedTab(main, 'timeout').count()).toBe(1);
+      },
+    );
+
+    it('acts on the rows that a window’s first Cut and Paste were pressed on', async () => {
+      const focused = (name: string) => main.row(name).and(main.page.locator('.focused')).waitFor();
+      const goDownTo = (name: string) => () => desktop.press('Down').then(() => focused(name));
+      await openZnode('pool');
+      await main.sideBar.settled();
+      await pressAndMoveOn('ctrl+x', 'clipboard.cut', goDownTo('timeout'));
+      expect(await main.statusItem('Paste on a znode').innerText()).toContain('move /pool');
+      await pressAndMoveOn('ctrl+v', 'clipboard.paste', goDownTo('zookeeper'));
+      await expect.poll(() => kazoo.children('/timeout')).toEqual(['pool']);
+    });
 
     it('saves a floating file, and not the main window’s draft', async () => {
       await openZnode('timeout');

@@ -1,8 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
-import * as l10n from '../../../base/l10n';
-import { UserError } from '../../../base/userError';
-import { RESTORED, SELECTION } from '../znodes/znodeSelection';
+import { refreshingError, RESTORED, SELECTION } from '../znodes/znodeSelection';
 import { findDroppedRow, type Menus } from './droppedRows';
 import { isTreeRefreshing, readFocusedRow } from './treeFocus';
 
@@ -48,8 +46,4 @@ async function waitForFocusedRow(): Promise<unknown> {
   }
 
   throw refreshingError();
-}
-
-function refreshingError(): UserError {
-  return new UserError(l10n.t('That row was being refreshed or no longer exists. Try again.'));
 }

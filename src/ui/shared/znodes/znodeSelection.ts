@@ -33,6 +33,13 @@ export const SELECTION = 'selection';
 /** Follows a focused item that was looked up after a refresh. The focus may have moved meanwhile. */
 export const RESTORED = 'restored';
 
+/** Whether a command's arguments name a row that may not be the one that the user meant. */
+export const isRestored = (args: readonly unknown[]): boolean => args.flat().includes(RESTORED);
+
+/** The refusal of a command whose row is not known for sure. */
+export const refreshingError = (): UserError =>
+  new UserError(l10n.t('That row was being refreshed or no longer exists. Try again.'));
+
 /**
  * Determines which znodes a command applies to. A menu passes the tree item or document, and a tree
  * keybinding passes the focused item. The Command Palette passes nothing, so the user is prompted
@@ -103,9 +110,7 @@ export class ZnodeSelection {
     // The focused item is not a znode, for example the "show more" item.
     if (isKeybinding(clicked) && clicked[1] !== undefined) throw this.noSelectionError();
     // Context menus pass two arguments, and both are empty if the tree item has been removed.
-    if (args.length > 1) {
-      throw new UserError(l10n.t('That row was being refreshed or no longer exists. Try again.'));
-    }
+    if (args.length > 1) throw refreshingError();
 
     const edited = this.edited(clicked);
     const [first, ...more] = selected;
