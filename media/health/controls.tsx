@@ -66,6 +66,22 @@ export const Copyable = ({ text, label }: { readonly text: string; readonly labe
   </span>
 );
 
+/** A server's address. Without room, it wraps after a dot or a colon, and never inside a number. */
+export const Address = ({ text }: { readonly text: string }) => (
+  <>
+    {text.split(/(\d+[.:]?|[.:])/).map((part, at) =>
+      at % 2 === 0 ? (
+        part
+      ) : (
+        <>
+          <span class="unbroken">{part}</span>
+          {/[.:]$/.test(part) && <wbr />}
+        </>
+      ),
+    )}
+  </>
+);
+
 /** A table cell's text, followed by a quieter remark. */
 export const Remark = ({ cell: [text, remark] }: { readonly cell: Cell }) => (
   <>

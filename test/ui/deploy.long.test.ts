@@ -5,6 +5,7 @@ import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { bytes, closeAll, connected, path } from '../integration/engineSupport';
 import { pickLoopbackHost, startPlannedServer } from '../tools/zookeeper/plannedServer';
 import { cleanUpAfterFailures } from './support/failures';
+import { listBrokenNumbers, runInPage } from './support/layout';
 import { openWorkbench } from './support/openWorkbench';
 import type { Workbench } from './support/workbench';
 
@@ -100,5 +101,20 @@ describe('from a plan to Health', { tags: 'deploy', timeout: 300_000 }, () => {
       .locator('.verdict[data-tone="warning"]', { hasText: /Znodes: .* measured/ })
       .waitFor(SLOW);
     await workbench.screenshot('deploy-exceeded');
+  });
+
+  it('breaks no address inside a number in a narrow Health page', async () => {
+    const names = workbench.webview().locator('.picture strong');
+    await expect
+      .poll(() => names.allTextContents())
+      .toEqual(Array(3).fill(expect.stringMatching(/^127\./)));
+    const pageWidth = () => runInPage<number>(workbench, '() => innerWidth');
+    const margin = (workbench.page.viewportSize()?.width ?? 0) - (await pageWidth());
+    for (let width = 400; width >= 280; width -= 20) {
+      await workbench.page.setViewportSize({ width: margin + width, height: 800 });
+      await expect.poll(pageWidth).toBe(width);
+      expect(await listBrokenNumbers(workbench), `${width} px`).toEqual([]);
+      if (width === 360) await workbench.screenshot('deploy-narrow');
+    }
   });
 });

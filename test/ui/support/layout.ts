@@ -85,6 +85,19 @@ const FIRST_SCREEN = `() => {
   };
 }`;
 
+const BROKEN_NUMBERS = `() => {
+  const nodes = new Set(${LINES}.map(({ node }) => node));
+  return [...nodes].flatMap((node) =>
+    [...node.data.matchAll(/\\d{2,}/g)].flatMap(({ 0: digits, index }) => {
+      const range = document.createRange();
+      range.setStart(node, index);
+      range.setEnd(node, index + digits.length);
+      const tops = new Set([...range.getClientRects()].map(({ top }) => top));
+      return tops.size > 1 ? [node.data] : [];
+    }),
+  );
+}`;
+
 /** Calls a function, given as source code, in the visible page. */
 export const runInPage = <T>(workbench: Workbench, code: string): Promise<T> =>
   workbench
@@ -95,6 +108,10 @@ export const runInPage = <T>(workbench: Workbench, code: string): Promise<T> =>
 
 /** Lists the visible page's overlapping or clipped texts, and font sizes beyond four. */
 export const layoutProblems = (workbench: Workbench) => runInPage<string[]>(workbench, PROBLEMS);
+
+/** Lists the visible page's texts in which a line ends between two digits. */
+export const listBrokenNumbers = (workbench: Workbench) =>
+  runInPage<string[]>(workbench, BROKEN_NUMBERS);
 
 /** Counts the words and controls that the visible page shows without scrolling. */
 export const measureFirstScreen = (workbench: Workbench) =>
