@@ -221,6 +221,7 @@ export const healthPage = (scene: () => HealthScene) =>
       await expect.poll(readScroll).toBeGreaterThan(0);
       await workbench.openFile(PLAN);
       await button('Check Ensemble').click();
+      await workbench.quickInput.pick('Local');
       await page().getByText(`compared with ${PLAN}`).waitFor();
       await expect.poll(readScroll).toBe(0);
       await finding('ensemble-too-small').first().waitFor();

@@ -3,10 +3,18 @@ import * as vscode from 'vscode';
 import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import type { Prompter } from '../prompts/prompter';
+import type { Services } from '../services';
 
 /** Whether a URI names a plan file. Git revisions and znodes don't count. */
 export const isPlanUri = ({ path, scheme }: vscode.Uri): boolean =>
   path.endsWith('.zkplan.json') && scheme !== 'git' && scheme !== 'zk';
+
+/** Whether a connection is compared with this plan, or leads to the local ensemble that it started. */
+export const hasPlan = (
+  { plans, rollouts }: Pick<Services, 'plans' | 'rollouts'>,
+  id: string,
+  plan: vscode.Uri,
+): boolean => (plans.get(id) ?? rollouts.ownServers.get(id)?.plan) === plan.toString();
 
 /** Names a plan by its path in the workspace. Any other, such as the sample, gets its file name. */
 export function labelPlan(uri: vscode.Uri): string {
