@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { startKazoo } from '../tools/oracles/kazoo.mjs';
 import { startStandalone } from '../tools/zookeeper/server.mjs';
+import { planActions } from './capacity/planActions';
 import { defineBuildTask } from './support/buildTask';
 import { cleanUpAfterFailures } from './support/failures';
 import { connect, local, openScene, type Scene } from './support/scene';
@@ -122,4 +123,8 @@ describe('VS Code with its default settings, in a Git repository', { tags: 'defa
 
   drafts('Local', () => scene);
   drafts('Prod', () => production);
+  planActions(
+    () => scene,
+    () => production,
+  );
 });

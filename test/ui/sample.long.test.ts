@@ -154,9 +154,7 @@ describe('the window of npm start', { tags: 'sample', timeout: 1_200_000 }, () =
     }
 
     if (button.endsWith('Write Config Files…')) {
-      // It opens beside the plan, but the checks need a single visible page.
       await workbench.page.locator('.tab', { hasText: 'PLAN.md' }).waitFor();
-      await workbench.run('View: Join All Editor Groups');
       state = await look();
     }
 

@@ -66,13 +66,13 @@ export class VirtualDocuments implements Disposable {
   }
 
   /** Closes the editors and diffs of these documents, and the tabs that `alsoClose` selects. */
-  closeTabs(alsoClose?: (tab: vscode.Tab) => boolean): void {
+  async closeTabs(alsoClose?: (tab: vscode.Tab) => boolean): Promise<void> {
     const { tabGroups } = vscode.window;
     const tabs = tabGroups.all
       .flatMap((group) => group.tabs)
       .filter((tab) => getTextUri(tab)?.scheme === this.scheme || alsoClose?.(tab));
     // This only fails if the user closes a tab at the same moment.
-    if (tabs.length > 0) tabGroups.close(tabs, true).then(undefined, () => undefined);
+    if (tabs.length > 0) await tabGroups.close(tabs, true).then(undefined, () => undefined);
   }
 
   dispose(): void {

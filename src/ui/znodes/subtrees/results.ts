@@ -166,7 +166,7 @@ export class ResultsView extends DisposableOwner implements vscode.TreeDataProvi
   /** Redraws the rows and closes the diffs, which no longer show what would be written. */
   private invalidate(): void {
     this.version++;
-    this.diffs.closeTabs();
+    void this.diffs.closeTabs();
     this.changed.fire();
   }
 

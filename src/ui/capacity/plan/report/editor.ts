@@ -23,7 +23,9 @@ import { createInputEdit } from '../../../shared/host/planEdit';
 import { WebviewHost } from '../../../shared/host/webviewHost';
 import { hasRealServers } from '../../../shared/prompts/chooseSession';
 import type { Services } from '../../../shared/services';
+import { hasPlan } from '../../../shared/znodes/planUri';
 import { FilesWatcher } from '../files/filesWatcher';
+import { setTypingInPlan } from '../files/summaryPlace';
 
 const ACTIONS: Readonly<Record<ReportAction, string>> = {
   writeConfig: PlanCommands.writeConfig,
@@ -59,6 +61,7 @@ export class PlanEditor {
     );
     this.watcher = new FilesWatcher(document, () => this.postFiles());
     this.host.own(this.watcher);
+    this.host.own({ dispose: () => setTypingInPlan(document.uri, false) });
     // If sampling fails, the page just doesn't offer a resize.
     const look = () => void (panel.visible && this.readEnsemble().catch(() => {}));
     this.host.own(panel.onDidChangeViewState(look));
@@ -68,11 +71,8 @@ export class PlanEditor {
   }
 
   private async readEnsemble(): Promise<void> {
-    const { sessions, samplers, plans, rollouts } = this.context;
-    const uri = this.document.uri.toString();
-    const session = sessions
-      .all()
-      .find(({ id }) => (plans.get(id) ?? rollouts.ownServers.get(id)?.plan) === uri);
+    const { sessions, samplers } = this.context;
+    const session = sessions.all().find(({ id }) => hasPlan(this.context, id, this.document.uri));
     const sampler = session && (await samplers.get()).of(session.id);
     // A sample from before the session connected has no member list.
     await sampler?.wake();
@@ -116,6 +116,8 @@ export class PlanEditor {
         return this.postFiles();
       case 'showFiles':
         return this.watcher.show();
+      case 'typing':
+        return setTypingInPlan(this.document.uri, message.isTyping);
       case 'openModel':
         return this.openModelPage(message.model);
       case 'run':
