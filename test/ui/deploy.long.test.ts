@@ -53,6 +53,21 @@ describe('from a plan to Health', { tags: 'deploy', timeout: 300_000 }, () => {
     await expect.poll(() => page.locator('iframe.webview:visible').count()).toBe(1);
   }
 
+  async function expectWholeNumbersWhenNarrow(): Promise<void> {
+    const names = workbench.webview().locator('.picture strong');
+    await expect
+      .poll(() => names.allTextContents())
+      .toEqual(Array(3).fill(expect.stringMatching(/^127\./)));
+    const pageWidth = () => runInPage<number>(workbench, '() => innerWidth');
+    const margin = (workbench.page.viewportSize()?.width ?? 0) - (await pageWidth());
+    for (let width = 400; width >= 280; width -= 20) {
+      await workbench.page.setViewportSize({ width: margin + width, height: 800 });
+      await expect.poll(pageWidth).toBe(width);
+      expect(await listBrokenNumbers(workbench), `${width} px`).toEqual([]);
+      if (width === 360) await workbench.screenshot('deploy-narrow');
+    }
+  }
+
   it('offers the plan’s hosts, and warns only near the headline’s load', async () => {
     const { page, quickInput } = workbench;
     const hosts = [1, 2, 3].map(pickLoopbackHost);
@@ -101,20 +116,6 @@ describe('from a plan to Health', { tags: 'deploy', timeout: 300_000 }, () => {
       .locator('.verdict[data-tone="warning"]', { hasText: /Znodes: .* measured/ })
       .waitFor(SLOW);
     await workbench.screenshot('deploy-exceeded');
-  });
-
-  it('breaks no address inside a number in a narrow Health page', async () => {
-    const names = workbench.webview().locator('.picture strong');
-    await expect
-      .poll(() => names.allTextContents())
-      .toEqual(Array(3).fill(expect.stringMatching(/^127\./)));
-    const pageWidth = () => runInPage<number>(workbench, '() => innerWidth');
-    const margin = (workbench.page.viewportSize()?.width ?? 0) - (await pageWidth());
-    for (let width = 400; width >= 280; width -= 20) {
-      await workbench.page.setViewportSize({ width: margin + width, height: 800 });
-      await expect.poll(pageWidth).toBe(width);
-      expect(await listBrokenNumbers(workbench), `${width} px`).toEqual([]);
-      if (width === 360) await workbench.screenshot('deploy-narrow');
-    }
+    await expectWholeNumbersWhenNarrow();
   });
 });

@@ -189,6 +189,8 @@ describe.for(['newest', 'oldest'] as const)(
     it('acts on the rows that a window’s first Cut and Paste were pressed on', async () => {
       const focused = (name: string) => main.row(name).and(main.page.locator('.focused')).waitFor();
       const goDownTo = (name: string) => () => desktop.press('Down').then(() => focused(name));
+      // Unlike the desktop, a browser asks before a page may read the clipboard.
+      await main.page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
       await openZnode('pool');
       await main.sideBar.settled();
       await pressAndMoveOn('ctrl+x', 'clipboard.cut', goDownTo('timeout'));
