@@ -13,7 +13,7 @@ describe('virtual documents', () => {
       await vscode.commands.executeCommand('vscode.open', uri);
       assert.equal(find()?.getText(), '{}');
 
-      documents.closeTabs();
+      await documents.closeTabs();
       await until('the document is closed', () => find() === undefined);
       assert.equal((await vscode.workspace.openTextDocument(uri)).getText(), 'evicted');
     } finally {
