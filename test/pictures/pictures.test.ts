@@ -188,10 +188,13 @@ describe('the static sample', () => {
     const { workbench } = sample();
     const page = workbench.webview();
     await workbench.hideSideBar();
+    // Both choices and their assumption don't fit into the usual height.
+    await workbench.page.setViewportSize({ ...SIZE, height: 800 });
     await workbench.openFile('orders.zkring.json');
     await page.locator('#preview-more').waitFor();
     await page.locator('h1').click();
-    await capture(workbench, 'enough', { from: 'page', height: 650 });
+    await capture(workbench, 'enough', { from: 'page', height: 715 });
+    await workbench.page.setViewportSize(SIZE);
     await workbench.closeEditors();
     await workbench.openContainer();
   });
@@ -313,7 +316,8 @@ describe('the sample without its Solr problem', () => {
     await rebalance.waitFor();
     await workbench.hideSideBar();
     await page.locator('[data-tile="limit"]').waitFor();
-    await page.getByText('reads/s').or(page.getByText('writes/s')).first().waitFor();
+    // Nobody writes to this sample, so its latency comes from a test commit.
+    await page.getByText('test commit').first().waitFor();
     await page.locator('h1').click();
     await screenshot(workbench, 'uneven', { from: 'page' });
     await rebalance.click();
