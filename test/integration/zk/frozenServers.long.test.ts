@@ -100,20 +100,16 @@ class Link {
     this.address = proxies.map(({ connectString }) => connectString).join();
   }
 
-  /** @param first the server that the first connection reaches, whichever address it picks */
+  /** @param first the server that every address leads to, until `spread` is called */
   static async open(first?: ZkServer): Promise<Link> {
-    const { servers } = ensemble;
-    const proxies = await Promise.all(servers.map((server) => openProxy(first ?? server)));
-    const others = servers.filter((server) => server !== first);
-    for (const picked of first ? proxies : []) {
-      picked.onConnect = () => {
-        for (const proxy of proxies.filter((proxy) => proxy !== picked)) {
-          proxy.target = others.pop() ?? proxy.target;
-        }
-      };
-    }
+    return new Link(await Promise.all(ensemble.servers.map((it) => openProxy(first ?? it))));
+  }
 
-    return new Link(proxies);
+  /** Keeps the address in use on its server, and leads the other addresses to the other servers. */
+  spread(): void {
+    const [used, ...unused] = this.proxies.toSorted((a, b) => b.bytes.client - a.bytes.client);
+    const others = ensemble.servers.filter(({ port }) => port !== used?.target.port);
+    for (const proxy of unused) proxy.target = others.pop() ?? proxy.target;
   }
 
   /** The bytes that the command has received. */
@@ -305,7 +301,11 @@ function freezeDuring(
     const countReading = (): number => links.filter(({ received }) => received > 4_000).length;
     await until('all are reading', () => countReading() === cases.length);
     for (const victim of victims) roles[victim].freeze();
-    for (const link of links) link.markFault();
+    for (const link of links) {
+      link.spread();
+      link.markFault();
+    }
+
     return () => victims.forEach((victim) => roles[victim].resume());
   };
 
