@@ -175,13 +175,16 @@ it('shows a ticking value at once, and the last change of a faster one', async (
     return (await page.evaluate<number>('shown.at(-1).at')) - sentAt;
   };
 
+  // Each round is longer, so that its last change meets another phase of the shared refresh.
+  let extra = 0;
+  const timeFast = () => timeLastWrite(10, 20 + (extra += 2))();
   const cases = [
     {
       what: 'tree: a value that ticks once a second shows',
       ours: timeLastWrite(1, 7),
       target: 1.5,
     },
-    { what: 'tree: the last of 10 changes/s shows', ours: timeLastWrite(10, 23), target: 5 },
+    { what: 'tree: the last of 10 changes/s shows', ours: timeFast, target: 5 },
   ];
   for (const { ours, ...row } of cases) {
     const times = await inTurns(ROUNDS, { ours, theirs: timeLastWrite(1, 1) });
