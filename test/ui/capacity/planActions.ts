@@ -106,7 +106,8 @@ export const planActions = (scene: () => Scene, production: () => Scene) =>
         await startWriting('field');
         await confirmAndThen(async () => {
           await field.click();
-          await page.keyboard.press('Control+A');
+          // After Ctrl+A in a page, VS Code selects everything once more, amid the next keys.
+          await field.selectText();
           await page.keyboard.type('12');
         });
         expect(await summaryTab().getAttribute('aria-selected')).toBe('false');
