@@ -17,6 +17,8 @@ export async function contextMenu(page: Page, row: Locator, ...path: string[]): 
 export async function viewMenu(page: Page, label: string): Promise<void> {
   await page.locator('.part.sidebar .codicon-toolbar-more:visible').first().click();
   await press(page, menuItem(page, label));
+  // Until the menu has closed, its backdrop would take the next click.
+  await menuItem(page, label).waitFor({ state: 'detached' });
 }
 
 /** Returns the labels of a row's context menu in order. `known` is a label to wait for. */
