@@ -43,12 +43,6 @@ async function moveAside(workbench: Workbench): Promise<Locator> {
   return locked;
 }
 
-async function discard(workbench: Workbench, group: Locator): Promise<void> {
-  await group.locator('.tab').click();
-  await workbench.run('View: Revert and Close Editor');
-  await group.waitFor({ state: 'detached' });
-}
-
 /** Opens each kind of place. Another editor must be open, and *Local* connected. */
 export const TYPING_PLACES = {
   async terminal(workbench: Workbench): Promise<TypingPlace> {
@@ -77,7 +71,11 @@ export const TYPING_PLACES = {
         await workbench.page.keyboard.press('Control+A');
       },
       read: () => workbench.editorText(),
-      close: () => discard(workbench, group),
+      async close() {
+        await group.locator('.tab').click();
+        await workbench.run('View: Revert and Close Editor');
+        await group.waitFor({ state: 'detached' });
+      },
     };
   },
 
@@ -93,7 +91,11 @@ export const TYPING_PLACES = {
     return {
       enter: () => field.click().then(() => field.clear()),
       read: () => field.inputValue(),
-      close: () => discard(workbench, group),
+      async close() {
+        // After a click on its tab, a page takes the focus a moment later, which closes the palette.
+        await group.locator('.tab').click({ button: 'middle' });
+        await group.waitFor({ state: 'detached' });
+      },
     };
   },
 };
