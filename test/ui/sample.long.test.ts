@@ -320,7 +320,11 @@ describe('the window of npm start', { tags: 'sample', timeout: 1_200_000 }, () =
   it('has a live ring that copes now, but not after a failure', async () => {
     await workbench.openFile('orders.zkring.json');
     const answer = workbench.webview().locator('.headroom[aria-busy="false"]');
-    await expect.poll(() => answer.innerText()).toMatch(/Add about.*is at 84%.*is at 10\d%/s);
+    await expect
+      .poll(() => answer.innerText())
+      .toMatch(
+        /add about 2 more.*Or keep your settings, and add about 3 more.*is at 84%.*is at 10\d%/s,
+      );
     await workbench.screenshot('sample-headroom');
     await workbench.closeEditors();
   });
