@@ -1,4 +1,4 @@
-/** What the worker reports about the loaded keys, for the other parts of the page to show. */
+/** The types of the worker's results for the loaded keys, which the page's other parts show. */
 
 import type { LogMismatch } from '../../../src/domain/rings/keys/logMismatch';
 import type { FullestPartition } from '../../../src/domain/rings/placement/partitions';

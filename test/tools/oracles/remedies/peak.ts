@@ -69,7 +69,7 @@ export function findPeak(pool: Pool, traffic: Traffic | undefined, limit = Infin
   const sumShares = (dead: number | undefined): number[] => {
     if (!ring) return keys ? sumTable(pool, keys, dead) : sumWeights(pool, dead);
 
-    // twemproxy deals out the points anew, while the others only skip those of the dead server.
+    // twemproxy rebuilds its ring, while nginx and HAProxy only skip the dead server's points.
     const isRebuilt = dead !== undefined && pool.program === 'twemproxy';
     return sumRing(pool, isRebuilt ? buildRing(pool, dead) : ring, keys, dead);
   };

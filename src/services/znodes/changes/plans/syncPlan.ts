@@ -73,7 +73,7 @@ export async function planSync(
   };
 }
 
-/** What a sync does about one difference. It is empty if there is nothing to do or to report. */
+/** The write or refusal for one difference. It is empty if there is nothing to do or to report. */
 interface SyncStep {
   readonly refusal?: Refusal['why'];
   readonly create?: CreateDraft;

@@ -12,9 +12,10 @@ export function setTypingInPlan(plan: vscode.Uri, isTyping: boolean): void {
 }
 
 /**
- * Says where `PLAN.md` opens once the command may no longer take the focus. It never splits the
- * window, which would leave every later page narrow. It covers a plan that nobody is typing in, and
- * the Explorer then reveals it. Behind any other editor, it opens in a background tab.
+ * Says where `PLAN.md` opens once the command may no longer take the focus. The file stays in the
+ * active editor group, because a split would leave every later page narrow. If that group shows a
+ * plan that nobody is typing in, the file opens in front, and the Explorer reveals it. Otherwise, it
+ * opens in a background tab.
  */
 export function placeSummary(): { viewColumn?: vscode.ViewColumn; background: boolean } {
   if (findTutorialGroup()) return { viewColumn: vscode.ViewColumn.One, background: true };
