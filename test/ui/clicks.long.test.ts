@@ -6,7 +6,7 @@ import { startProxy, type Proxy } from '../tools/zookeeper/proxy.mjs';
 import { createChurnData, FOLDERS, startChurn } from './support/churn';
 import { cleanUpAfterFailures } from './support/failures';
 import { INPUT_DELAY_MS, menuItem } from './support/menus';
-import type { Pane } from './support/pane';
+import type { Pane, TreeRow } from './support/pane';
 import { connect, local, openScene, type Scene } from './support/scene';
 import type { Workbench } from './support/workbench';
 
@@ -17,6 +17,8 @@ const ROUND_TRIP_MS = 40;
 const PRESS = { delay: 80 };
 /** A click that has shown no effect by then counts as lost. */
 const PATIENCE_MS = 3_000;
+/** How many more clicks may pass while VS Code closes a row again and the extension reopens it. */
+const CLICKS_TO_REOPEN = 3;
 
 /**
  * Page script that clicks a row's arrow when the window next asks for the children of `/churn/ring`.
@@ -34,11 +36,30 @@ const clickDuringRefresh = (name: string): string => `new Promise((done) => {
   };
 })`;
 
-type Outcome = 'worked' | 'noEffect' | 'noMenu' | 'otherRow';
+/**
+ * A click is `interrupted` if a row that was just opened closes or reopens during it, as in
+ * `clickDuringRefresh`. That moves the rows under the pointer, so the click counts as lost.
+ */
+type Outcome = 'worked' | 'noEffect' | 'noMenu' | 'interrupted' | 'otherRow';
 
 /** Returns the first truthy result of `read`, or undefined if there is none in time. */
 const observe = <T>(read: () => Promise<T>): Promise<T | undefined> =>
   vi.waitUntil(read, { timeout: PATIENCE_MS, interval: 20 }).catch(() => undefined);
+
+function findArrow(rows: readonly TreeRow[], name: string): { x: number; y: number } {
+  const row = rows.find(({ label }) => label === name);
+  if (!row) throw new Error(`There is no row ${name}.`);
+  return row.arrow;
+}
+
+/** Returns the busy folder's lasting children that show their own child. */
+function listOpen(rows: readonly TreeRow[]): string[] {
+  const labels = rows.map(({ label }) => label);
+  return FOLDERS.filter((name) => labels[labels.indexOf(name) + 1] === 'child');
+}
+
+const listPaused = (rows: readonly TreeRow[]): string[] =>
+  rows.flatMap(({ label, description }) => (description.includes('paused') ? label : []));
 
 /**
  * Clicks as a user does: once, at a point on the screen, without waiting for a quiet tree, and in a
@@ -48,6 +69,8 @@ describe('clicks on a busy tree', { tags: 'clicks' }, () => {
   let scene: Scene;
   let workbench: Workbench;
   let tree: Pane;
+  /** For each click on an arrow so far, the row that it was to open, if any. */
+  const opened: (string | undefined)[] = [];
 
   beforeAll(async () => {
     let link: Proxy | undefined;
@@ -78,64 +101,59 @@ describe('clicks on a busy tree', { tags: 'clicks' }, () => {
   });
   cleanUpAfterFailures(() => workbench);
 
-  async function findArrow(name: string): Promise<{ x: number; y: number }> {
-    const row = (await tree.rows()).find(({ label }) => label === name);
-    if (!row) throw new Error(`There is no row ${name}.`);
-    return row.arrow;
-  }
-
   /** Unlike `Locator.click`, this doesn't try again if the element is replaced. */
   async function press(target: Locator): Promise<void> {
     const box = await observe(() => target.boundingBox({ timeout: PATIENCE_MS }));
     if (box) await workbench.page.mouse.click(box.x + box.width / 2, box.y + box.height / 2, PRESS);
   }
 
-  /** Returns the busy folder's lasting children that show their own child. */
-  async function listOpen(): Promise<string[]> {
-    const labels = (await tree.rows()).map(({ label }) => label);
-    return FOLDERS.filter((name) => labels[labels.indexOf(name) + 1] === 'child');
-  }
-
-  /** Judges a click that should add `name` to the rows that `list` returns, or remove it. */
-  async function toggle(
+  /**
+   * Judges a click that should add `name` to the rows that `list` returns, or remove it.
+   * @param before the rows as they were when the click was aimed
+   * @param justOpened the rows that may still close and reopen without this click
+   */
+  async function judge(
     name: string,
-    list: () => Promise<string[]>,
-    click: () => Promise<void>,
+    list: (rows: readonly TreeRow[]) => string[],
+    before: readonly TreeRow[],
+    justOpened: readonly (string | undefined)[] = [],
   ): Promise<Outcome> {
-    const before = await list();
-    await click();
+    const listed = list(before);
     const toggled = await observe(async () => {
-      const after = await list();
-      return [...before, ...after]
-        .filter((row) => before.includes(row) !== after.includes(row))
-        .join();
+      const after = list(await tree.rows());
+      const rows = [...listed, ...after].filter(
+        (row) => listed.includes(row) !== after.includes(row),
+      );
+      return rows.length > 0 && rows;
     });
-    return toggled ? (toggled === name ? 'worked' : 'otherRow') : 'noEffect';
+    if (!toggled) return 'noEffect';
+    if (toggled.some((row) => justOpened.includes(row))) return 'interrupted';
+    return toggled.join() === name ? 'worked' : 'otherRow';
   }
 
   async function clickArrow(name: string): Promise<Outcome> {
-    const { x, y } = await findArrow(name);
-    return toggle(name, listOpen, () => workbench.page.mouse.click(x, y, PRESS));
+    const rows = await tree.rows();
+    const { x, y } = findArrow(rows, name);
+    await workbench.page.mouse.click(x, y, PRESS);
+    const outcome = await judge(name, listOpen, rows, opened.slice(-CLICKS_TO_REOPEN));
+    opened.push(listOpen(rows).includes(name) ? undefined : name);
+    return outcome;
   }
 
   /** Pauses or resumes a connection, because a znode's buttons open a panel or work only once. */
   async function clickButton(name: string): Promise<Outcome> {
-    const listPaused = async (): Promise<string[]> =>
-      (await tree.rows()).flatMap(({ label, description }) =>
-        description.includes('paused') ? label : [],
-      );
-    return toggle(name, listPaused, async () => {
-      const { x, y } = await findArrow(name);
-      await workbench.page.mouse.move(x + 60, y);
-      await press(tree.row(name).locator('.action-label[aria-label*="Live Updates"]'));
-    });
+    const rows = await tree.rows();
+    const { x, y } = findArrow(rows, name);
+    await workbench.page.mouse.move(x + 60, y);
+    await press(tree.row(name).locator('.action-label[aria-label*="Live Updates"]'));
+    return judge(name, listPaused, rows);
   }
 
   /** Works only if the menu opens, its command gets the row, and the prompt shows. */
   async function clickMenu(name: string): Promise<Outcome> {
     const { page, quickInput } = workbench;
     const item = menuItem(page, 'New Znode…');
-    const { x, y } = await findArrow(name);
+    const { x, y } = findArrow(await tree.rows(), name);
     await page.mouse.click(x + 60, y, { ...PRESS, button: 'right' });
     if (!(await observe(() => item.isVisible()))) return 'noMenu';
     await page.evaluate((ms) => new Promise((done) => setTimeout(done, ms)), INPUT_DELAY_MS);
@@ -158,7 +176,7 @@ describe('clicks on a busy tree', { tags: 'clicks' }, () => {
     });
     for (const name of FOLDERS) {
       await workbench.page.evaluate(clickDuringRefresh(name));
-      await expect.poll(listOpen).toContain(name);
+      await expect.poll(async () => listOpen(await tree.rows())).toContain(name);
     }
   });
 
@@ -177,7 +195,7 @@ describe('clicks on a busy tree', { tags: 'clicks' }, () => {
       ['buttons', clickButton, ['Twin']],
       ['menus', clickMenu, FOLDERS],
     ] as const) {
-      const counts = { worked: 0, noEffect: 0, noMenu: 0, otherRow: 0 };
+      const counts = { worked: 0, noEffect: 0, noMenu: 0, interrupted: 0, otherRow: 0 };
       for (let i = 0; i < CLICKS; i++) {
         // Uneven pauses keep the clicks from falling into step with the refreshes.
         await sleep((i * 37) % 100);
