@@ -71,6 +71,9 @@ export async function startWorkbench(options) {
   await writeFile(join(dataDir, TOKEN_FILE), token, { mode: 0o600 });
   const settings = {
     ...(options.usesDefaults ? DEFAULT_WINDOW : CLEAN_WINDOW),
+    // The newest version would migrate `false` soon after it starts, and in rewriting the file, undo
+    // a test's change to it. The oldest would read "off" as true.
+    'extensions.autoUpdate': name === 'oldest' ? false : 'off',
     ...options.settings,
   };
   await writeFile(join(userFolder, 'settings.json'), JSON.stringify(settings, null, 2));

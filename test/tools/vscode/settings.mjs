@@ -4,7 +4,6 @@ export const DEFAULT_WINDOW = {
   // VS Code for the Web auto-saves after one second by default.
   'files.autoSave': 'off',
   'extensions.autoCheckUpdates': false,
-  'extensions.autoUpdate': false,
   'workbench.enableExperiments': false,
   'telemetry.telemetryLevel': 'off',
   'update.mode': 'none',
