@@ -1,7 +1,13 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import type { LocalProcess, RunningProcess } from './choice';
 
 const SOURCE = 'Workbench for Apache ZooKeeper';
+/** Twice the time that VS Code may take to signal a process that keeps printing. */
+const STOP_TIMEOUT_MS = 10_000;
+const POLL_INTERVAL_MS = 50;
+
+const processIds = new WeakMap<vscode.TaskExecution, number>();
 
 /**
  * Runs a process as a task and resolves with its exit code. No shell is involved, so paths can't
@@ -16,10 +22,18 @@ export async function run(process: LocalProcess): Promise<number | undefined> {
   const task = new vscode.Task(definition, vscode.TaskScope.Workspace, title, SOURCE, execution);
   task.isBackground = true;
   task.presentationOptions = { panel: vscode.TaskPanelKind.Dedicated, focus: false };
-  return waitForExit(await vscode.tasks.executeTask(task));
+
+  const started = vscode.tasks.onDidStartTaskProcess((event) => {
+    processIds.set(event.execution, event.processId);
+  });
+  try {
+    return await waitForExit(await vscode.tasks.executeTask(task));
+  } finally {
+    started.dispose();
+  }
 }
 
-/** Resolves with the exit code when a task's process exits. */
+/** Resolves with the exit code when a task's process exits, or without one when it is stopped. */
 function waitForExit(running: vscode.TaskExecution): Promise<number | undefined> {
   return new Promise((resolve) => {
     const ended = vscode.tasks.onDidEndTaskProcess(({ execution, exitCode }) => {
@@ -37,10 +51,32 @@ export function running(ensemble: string): RunningProcess[] {
     .map((execution) => ({
       title: execution.task.name,
       folder: String(execution.task.definition['folder']),
-      end: () => {
-        const ended = waitForExit(execution);
-        execution.terminate();
-        return ended;
-      },
+      end: () => stop(execution),
     }));
+}
+
+/**
+ * Stops a task, and waits up to ten seconds until its process is gone. VS Code reports the end at
+ * once, but signals the process only after 250 ms without output, or after five seconds
+ * (`terminalProcess.ts`). Until then, the server keeps its ports and writes to its data folder.
+ */
+async function stop(execution: vscode.TaskExecution): Promise<void> {
+  const ended = waitForExit(execution);
+  execution.terminate();
+  await ended;
+
+  const processId = processIds.get(execution);
+  const deadline = performance.now() + STOP_TIMEOUT_MS;
+  while (processId !== undefined && isAlive(processId) && performance.now() < deadline) {
+    await sleep(POLL_INTERVAL_MS);
+  }
+}
+
+function isAlive(processId: number): boolean {
+  try {
+    // Signal 0 only checks that the process exists.
+    return process.kill(processId, 0);
+  } catch {
+    return false;
+  }
 }
