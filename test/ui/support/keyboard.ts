@@ -10,8 +10,15 @@ const IS_IN_DEAF_WEBVIEW = `(() => {
   return !content?.contentDocument?.hasFocus();
 })()`;
 
+/**
+ * After a click on a tab, VS Code focuses the editor on a timer without a delay (`editorGroupView.ts`).
+ * Unlike a user's key, a test's can overtake that timer, which then closes the palette.
+ */
+const AFTER_PENDING_TIMERS = 'new Promise((done) => setTimeout(done))';
+
 /** Presses a shortcut or a chord of the workbench, from a place where the workbench receives it. */
 export async function pressShortcut(page: Page, ...keys: readonly string[]): Promise<void> {
+  await page.evaluate(AFTER_PENDING_TIMERS);
   if (await page.evaluate(IS_IN_DEAF_WEBVIEW)) await page.locator('.part.statusbar').focus();
   for (const key of keys) await page.keyboard.press(key);
 }
