@@ -7,12 +7,18 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Mocha from 'mocha';
+import type { HostTest } from './support/onlyIf';
 import { stopZooKeepers } from './support/tools';
+
+interface SkippedTest {
+  readonly title: string;
+  readonly reason: string | undefined;
+}
 
 interface HostTestReport {
   readonly passed: number;
   readonly failed: number;
-  readonly skipped: readonly { readonly title: string }[];
+  readonly skipped: readonly SkippedTest[];
   readonly failures: readonly { readonly title: string; readonly message: string }[];
 }
 
@@ -38,11 +44,13 @@ export async function run(): Promise<void> {
 function runMocha(mocha: Mocha): Promise<HostTestReport> {
   return new Promise((resolve) => {
     const failures: { title: string; message: string }[] = [];
-    const skipped: { title: string }[] = [];
+    const skipped: SkippedTest[] = [];
     const runner = mocha.run((failed) => {
       resolve({ passed: runner.stats?.passes ?? 0, failed, skipped, failures });
     });
-    runner.on('pending', (test) => skipped.push({ title: test.fullTitle() }));
+    runner.on('pending', (test: HostTest) => {
+      skipped.push({ title: test.fullTitle(), reason: test.skipReason });
+    });
     runner.on('fail', (test, error: Error) => {
       failures.push({ title: test.fullTitle(), message: error.message });
     });

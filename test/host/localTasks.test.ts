@@ -2,7 +2,13 @@ import * as assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { run, running } from '../../src/ui/capacity/plan/local/tasks';
 import { freePorts, listens } from '../tools/zookeeper/ports.mjs';
+import { onlyIf } from './support/onlyIf';
 import { until } from './support/waiting';
+
+const itWithTerminals = onlyIf(
+  process.env['ZKW_VSCODE'] !== 'oldest',
+  'the oldest VS Code is installed without terminals',
+);
 
 /** Listens on a port, and logs for a second, as a server does that is being monitored. */
 const server = (port: number): string => `
@@ -11,10 +17,7 @@ const server = (port: number): string => `
   });`;
 
 describe('the tasks of a local ensemble', () => {
-  it('frees a server’s port before it reports the server as stopped', async function () {
-    // The oldest pinned VS Code is installed without terminals.
-    if (process.env['ZKW_VSCODE'] === 'oldest') this.skip();
-
+  itWithTerminals('frees a server’s port before it reports the server as stopped', async () => {
     const [port = 0] = await freePorts(1);
     const folder = vscode.workspace.workspaceFolders?.[0]?.uri.fsPath ?? '';
     const exited = run({

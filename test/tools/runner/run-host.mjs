@@ -32,7 +32,7 @@ const project = fileURLToPath(new URL('../../../', import.meta.url));
  * @typedef {object} HostReport
  * @property {number} passed
  * @property {number} failed
- * @property {{ title: string }[]} skipped
+ * @property {{ title: string, reason?: string }[]} skipped
  * @property {{ title: string, message: string }[]} failures
  */
 
