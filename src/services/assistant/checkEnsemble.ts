@@ -23,7 +23,7 @@ const READ_LOGS = {
 const WITHOUT_FILES =
   'The servers were compared with the plan alone, and its config files may set other values. If the plan is saved, pass its file.';
 
-/** What the servers are compared with, and what the model must know about that. */
+/** The plan and config files that the servers should match. `planNote` says what is missing. */
 type Expected = Pick<CheckOptions, 'plan' | 'written'> & { readonly planNote?: string };
 
 async function readExpected({ input, locatePlan }: ReadRequest): Promise<Expected> {

@@ -156,7 +156,9 @@ export function validateServers(
     if (preset.assignment === undefined) {
       add(
         'servers.down',
-        l10n.t('All servers are down or have weight 0, so none takes keys.'),
+        l10n.t(
+          'All servers are down, have weight 0 or are backups outside the ring, so none takes keys.',
+        ),
         'servers',
       );
     }

@@ -7,7 +7,8 @@ import { applyWhatIf, EMPTY_WHAT_IF } from '../../../../src/domain/rings/placeme
 import { readPools } from '../../../../src/domain/rings/proxies/readPools';
 import { toPoolFacts } from '../../../../src/domain/rings/ringFacts';
 import { decideRingState, withChangeCaveats } from '../../../../src/domain/rings/ringState';
-import { ask, times } from './askHeadroom';
+import { zkwInProcess } from '../../../integration/zkwProcess';
+import { ask, times, writeFile } from './askHeadroom';
 
 const endpoints = (count: number, network: number, healthy = count) =>
   times(count, (i) => ({
@@ -51,6 +52,12 @@ it.each([HASH, ''])('counts on a backup of “%s” only if it is on another hos
   const beside = onOneHost('10.0.0.1:82', method);
   expect((await ask(beside, 600)).lines).toContain('If host 10.0.0.1 fails, no server is left.');
   expect((await ask(beside, 600, undefined, '--survive', 'host')).verdict).toBe('noFailover');
+});
+
+it('doesn’t call a backup down when it is the only server that is up', async () => {
+  const pool = onOneHost('10.0.0.2:80', HASH).replace(/(10\.0\.0\.1:\d+)/g, '$1 down');
+  const { stderr } = await zkwInProcess(['ring', 'shares', '--pool', writeFile('a.conf', pool)]);
+  expect(stderr).toContain('or are backups outside the ring');
 });
 
 it.each([
