@@ -80,8 +80,8 @@ export function findNearestPlan(input: PlanInput): NearestPlan {
   /** Returns the first step up to `max` with which one input gets past `rank`, or Infinity. */
   const findStep = (base: Steps, name: Adjustable, rank: number, max: number): number => {
     const fits = (step: number) => accepts(base, name, step, rank);
-    // Short lists are scanned, because neither more nor fewer observers are always better.
-    return max < 8
+    // Bisection could miss the right number of observers: neither more nor fewer are always better.
+    return max < 8 || name === 'ensemble.observers'
       ? ([...Array(max + 1).keys()].find(fits) ?? Infinity)
       : findSmallest((count) => fits(count - 1), max + 1) - 1;
   };

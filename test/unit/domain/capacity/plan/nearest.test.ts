@@ -91,6 +91,11 @@ describe('the nearest plan', () => {
       { observers: 2 },
     ],
     [
+      'a leader that feeds too many observers, and reads that need some',
+      { ownLoad: { readsPerSecond: 8e5, writesPerSecond: 4e4 }, ensemble: { observers: 30 } },
+      { observers: 15 },
+    ],
+    [
       'a short recovery time',
       {
         uses: { solr: { nodes: 100, collections: 10_000, shards: 2, replicas: 2 } },
