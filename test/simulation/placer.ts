@@ -75,12 +75,15 @@ export function dealShards(cluster: Cluster, count: number, random: Random): Sha
 
 const SWAPS_PER_COPY = 100;
 
-/** Swaps copies at random, and keeps each swap that leaves leaders and pairs of servers as even. */
+/**
+ * Swaps copies at random, and keeps each swap that leaves leaders, pairs and trios of servers as
+ * even. What a server takes over from two failed ones depends on the shards that all three hold.
+ */
 function mix(slots: number[], cluster: Cluster, leaderWeight: number, random: Random): void {
   const { copies, servers } = cluster;
   const isAllowed = isSpreadOut(cluster);
   const size = servers.length;
-  const counts = new Int32Array(2 * size * size);
+  const counts = new Int32Array((2 + size) * size * size);
   const shardAt = (start: number): number[] => slots.slice(start, start + copies);
 
   // The sum of the squared counts, which is lowest when they are even.
@@ -96,7 +99,13 @@ function mix(slots: number[], cluster: Cluster, leaderWeight: number, random: Ra
     const [leader = 0] = shard;
     for (const server of shard) {
       bump((size + leader) * size + server, step, server === leader ? leaderWeight : 1);
-      for (const other of shard) if (other !== server) bump(server * size + other, step);
+      for (const other of shard) {
+        if (other !== server) bump(server * size + other, step);
+        for (const third of shard) {
+          if (server < other && other < third)
+            bump(((2 + server) * size + other) * size + third, step);
+        }
+      }
     }
   };
 
