@@ -66,6 +66,20 @@ describe('a log’s minutes', () => {
     },
   );
 
+  // If visits average 20 requests, one of these 3,000 reaches 230 in 2% of logs, and 330 in 0.01%.
+  it.each([
+    [230, 'enough'],
+    [330, 'overloaded'],
+  ])('find a pool with one visit of %d requests %s', async (length, expected) => {
+    const visit = (minute: number, requests: number, client: number): string[] =>
+      times(requests, () => nginxLine('/', minute, `10.${minute}.0.${client}`));
+    const day = times(60, (minute) => [
+      ...visit(minute, minute === 7 ? length : 20, 0),
+      ...times(minute === 7 ? (1_000 - length) / 10 : 98, (i) => visit(minute, 10, i + 1)).flat(),
+    ]).flat();
+    expect((await ask(nginx(16, '$remote_addr'), 5_000, day)).verdict).toBe(expected);
+  });
+
   it('may come from the joined logs of two proxies', async () => {
     expect((await ask(nginx(4), 1_500, [...log, ...log])).verdict).toBe('overloaded');
   });
