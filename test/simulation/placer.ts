@@ -102,8 +102,9 @@ function mix(slots: number[], cluster: Cluster, leaderWeight: number, random: Ra
       for (const other of shard) {
         if (other !== server) bump(server * size + other, step);
         for (const third of shard) {
-          if (server < other && other < third)
+          if (server < other && other < third) {
             bump(((2 + server) * size + other) * size + third, step);
+          }
         }
       }
     }
