@@ -40,7 +40,7 @@ const FIRST_PAGE = `({
 const PRESS_NEXT = `(pressed) => {
   const nameOf = (control) => {
     const section = control.closest('[data-section], [data-tile]')?.dataset ?? {};
-    const isRowTitle = control.closest('tbody :is(th, td):first-child');
+    const isRowTitle = control.closest('tbody :is(th, td):first-child') && !control.textContent.endsWith('…');
     const label = isRowTitle ? 'a row' : (control.ariaLabel ?? control.textContent);
     const name = control.matches('summary') ? 'unfold' : label.trim().replace(/\\d+/g, '#').replace(/^\\/.*/, 'a path');
     return [section.section ?? section.tile ?? 'page', name].join(': ');
@@ -138,7 +138,7 @@ describe('the window of npm start', { tags: 'sample', timeout: 1_200_000 }, () =
   async function check(button: string): Promise<WindowState> {
     const { modal, quickInput } = workbench;
     // An ellipsis promises a question.
-    if (/(?<!ing)…$/.test(button)) {
+    if (/(?<!ing)…(:|$)/.test(button)) {
       await modal.or(quickInput.widget).filter({ visible: true }).first().waitFor();
     }
 
