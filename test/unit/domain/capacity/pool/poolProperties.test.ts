@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { countSurvivors, withAllUp } from '../../../../../src/domain/capacity/pool/shares';
 import {
+  MAX_POOL_SERVERS,
   modelBusiest,
   type PoolLoad,
   sizePool,
@@ -113,7 +114,8 @@ describe('pool sizing properties', () => {
     fc.assert(
       fc.property(loads, (load) => {
         const more = serversOf({ ...load, spareServers: load.spareServers + 1 });
-        expect(more).toBe(serversOf(load) + 1);
+        const servers = serversOf(load);
+        expect(more).toBe(servers < MAX_POOL_SERVERS ? servers + 1 : Infinity);
       }),
       runs,
     );
