@@ -119,12 +119,13 @@ export class RolloutLock {
 
   /** Ends the session, which deletes the znode. Never rejects. */
   async release(): Promise<void> {
-    const { client } = this;
     if (this.state === 'held' && this.observer.model.hasQuorum && !this.options.signal?.aborted) {
-      // A session that is closed between two servers would linger until it expires.
-      await client?.sync(ROLLOUT_LOCK).catch(() => {});
+      // A session that is closed between two servers would linger until it expires, and hold up the
+      // next rollout. So wait until a server answers on it.
+      await this.read(SESSION_MS).catch(() => {});
     }
 
+    const { client } = this;
     this.client = undefined;
     await client?.close();
   }

@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import { hostname, userInfo } from 'node:os';
 import { describe, it, type TestContext } from 'vitest';
 import { createSampler } from '../../../../../src/cli/shared/ensemble';
@@ -91,6 +92,25 @@ describe.concurrent('the lock of a rollout', { timeout: 60_000 }, () => {
     const client = await connect();
     t.expect((await client.getChildren(SYSTEM)).names.sort()).toEqual(['config', 'quota']);
     t.expect((await client.getChildren(ROOT)).names.sort()).toEqual(['app', 'zookeeper']);
+  });
+
+  it('is released although its connection drops at the very end', async (t) => {
+    const { ensemble, run, owner } = await setUp(t);
+    let drop: 'later' | 'due' | 'done' = 'later';
+    const accepted = (socket: Socket) =>
+      socket.prependListener('data', (request: Buffer) => {
+        if (drop !== 'due' || !request.includes(ROLLOUT_LOCK)) return;
+        drop = 'done';
+        socket.destroy();
+      });
+    for (const server of ensemble.servers) {
+      server.clientListener = { accepted, attached() {}, detached() {} };
+    }
+
+    const { ending } = await run((id) => {
+      if (id === 3) drop = 'due';
+    });
+    t.expect([ending, drop, owner()]).toEqual(['done', 'done', undefined]);
   });
 
   longIt('outlives its timeout while the only named server is down', async (t) => {
