@@ -134,14 +134,18 @@ export class LiveCheck {
    * @returns whether any session was due
    */
   async refreshDetails(maxAgeMs = 0, scope?: SelfReportScope): Promise<boolean> {
-    while (this.inFlight) await this.inFlight;
-
     const { sampler } = this;
+    while (this.inFlight) {
+      // What those probes found is only in the next sample, and our caller may report before that.
+      if (await this.inFlight) await sampler.sampleNow();
+    }
+
     // One after the other, so that we don't take two of a responsive server's connections.
     const reading = this.readAll(maxAgeMs).then(() => scope && sampler.readSelfReports(scope));
     this.inFlight = whileWaiting(reading, () => sampler.sampleNow())
-      .then((hasProbed) => {
-        if (hasProbed) void sampler.wake();
+      .then(async (hasProbed) => {
+        // This outwaits a sample that began too early to have the results.
+        if (hasProbed) await sampler.wake();
         return hasProbed === true;
       })
       .finally(() => (this.inFlight = undefined));

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { runCheck } from '../../../../src/services/health/check/runCheck';
 import { ensureSlowFsync } from '../../../tools/zookeeper/preload.mjs';
 import { zkw } from '../../zkwProcess';
@@ -55,6 +55,8 @@ test('Health remembers a stall that only one probe ran into', async () => {
 test('a check reports a stall that begins after its first probes, and outlasts it', async () => {
   const { address, stall } = await startWriting();
   const { sampler } = await watch(address, { intervalMs: 60_000 });
+  // The sample that Health takes after its own probes may come too late for the check.
+  vi.spyOn(sampler, 'wake').mockResolvedValue();
   let stalling: Promise<void> | undefined;
   const onProgress = (): void => void (stalling ??= stall(30_000));
   const { findings } = await runCheck({ sampler, durationMs: 4_000, onProgress });
