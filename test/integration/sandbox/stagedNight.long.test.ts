@@ -29,10 +29,10 @@ it('summarizes what was staged on a busy ensemble', { timeout: 20 * MINUTE_MS },
 
   const waitForInstances = (count: number): Promise<void> =>
     asOperator((kazoo) =>
-      vi.waitFor(
-        async () => expect(await kazoo.children('/services/checkout')).toHaveLength(count),
-        PATIENCE,
-      ),
+      vi.waitFor(async () => {
+        // Curator's parents are containers, which the server deletes once they are empty.
+        expect((await kazoo.exists('/services/checkout'))?.numChildren ?? 0).toBe(count);
+      }, PATIENCE),
     );
 
   await asOperator(async (kazoo) => {
