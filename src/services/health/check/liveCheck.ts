@@ -136,7 +136,7 @@ export class LiveCheck {
   async refreshDetails(maxAgeMs = 0, scope?: SelfReportScope): Promise<boolean> {
     const { sampler } = this;
     while (this.inFlight) {
-      // What those probes found is only in the next sample, and our caller may report before that.
+      // Probe results appear only in the next sample, so take it before the caller reads the report.
       if (await this.inFlight) await sampler.sampleNow();
     }
 
@@ -144,7 +144,7 @@ export class LiveCheck {
     const reading = this.readAll(maxAgeMs).then(() => scope && sampler.readSelfReports(scope));
     this.inFlight = whileWaiting(reading, () => sampler.sampleNow())
       .then(async (hasProbed) => {
-        // This outwaits a sample that began too early to have the results.
+        // Wait for any sample in flight, because it may lack the probe results.
         if (hasProbed) await sampler.wake();
         return hasProbed === true;
       })
