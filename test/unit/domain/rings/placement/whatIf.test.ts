@@ -76,3 +76,14 @@ describe('what-if', () => {
     expect(more.ring?.hi.length).toBe(2 * (now.ring?.hi.length ?? 0));
   });
 });
+
+// libmemcached switches to other points once all weights are 1. The real library moved 8,730 keys.
+it('gives libmemcached’s servers new points when the only heavy one is removed', () => {
+  const servers = SERVERS.map(({ address }, i) => ({ address, weight: i === 4 ? 4 : 1 }));
+  const before = placementOf('libmemcached-ketama', servers);
+  const after = tryWhatIf(before, { ...NOTHING, removed: ['10.0.0.5:11211'] });
+  if (!after || isProblems(after)) throw new Error('The what-if has no placement.');
+
+  const keys = Array.from({ length: 10_000 }, (_, i) => Buffer.from(`user:${i}`));
+  expect(keys.filter((key) => before.ownerOf(key) !== after.ownerOf(key))).toHaveLength(8_730);
+});
