@@ -4,7 +4,7 @@ import { codeOf, messageOf } from '../../base/assert';
 import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { killGroup } from '../../services/health/check/serverCommand';
-import { findProgram, isCommandMissing } from '../../zk/transport/findProgram';
+import { findCommand, isCommandMissing } from '../../zk/transport/findProgram';
 
 const STDERR = 2;
 
@@ -22,14 +22,16 @@ export class DrilledProgram {
 
   /** @throws UserError if it can't be started */
   async start(): Promise<void> {
-    const [name = '', ...args] = this.words;
+    const [name = ''] = this.words;
     await this.stop();
     try {
       // A process group of its own lets us also end what it has started.
       const detached = process.platform !== 'win32';
-      const options = { detached, windowsHide: true };
-      this.child = spawn(await findProgram(name), args, {
+      const { program, args, options } = await findCommand(this.words);
+      this.child = spawn(program, args, {
         ...options,
+        detached,
+        windowsHide: true,
         stdio: ['ignore', STDERR, STDERR],
       });
       await once(this.child, 'spawn');

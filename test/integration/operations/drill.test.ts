@@ -38,22 +38,26 @@ it.each([
   expect(code).toBe(expectedCode);
 });
 
-it('does not start the program if another server has its port', async () => {
-  const other = createServer().listen(0, '127.0.0.1');
-  onTestFinished(() => void other.close());
-  await once(other, 'listening');
-  const { port } = other.address() as AddressInfo;
-  const { code, stderr } = await zkw([
-    'drill',
-    '--port',
-    `${port}`,
-    ...script('console.log("started")'),
-  ]);
-  expect([code, stderr]).toEqual([
-    3,
-    `zkw: Port ${port} is in use. Choose another one with --port.\n`,
-  ]);
-});
+// Every system lets the sandbox listen beside a server on ::1, where `localhost` may lead.
+it.each(['127.0.0.1', '::1'])(
+  'does not start the program if its port answers on %s',
+  async (host) => {
+    const other = createServer().listen(0, host);
+    onTestFinished(() => void other.close());
+    await once(other, 'listening');
+    const { port } = other.address() as AddressInfo;
+    const { code, stderr } = await zkw([
+      'drill',
+      '--port',
+      `${port}`,
+      ...script('console.log("started")'),
+    ]);
+    expect([code, stderr]).toEqual([
+      3,
+      `zkw: Port ${port} is in use. Choose another one with --port.\n`,
+    ]);
+  },
+);
 
 it('runs no shell, and keeps the program’s output out of its own', async () => {
   const { stdout, stderr } = await zkw([

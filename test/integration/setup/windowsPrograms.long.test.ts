@@ -196,6 +196,14 @@ describe('a restart step', () => {
   });
 });
 
+it('drills a program that a batch file starts', async () => {
+  await writeFile(at('service.cmd'), '@node service.cjs %*\r\n');
+  await writeFile(at('service.cjs'), 'console.log(JSON.stringify(process.argv.slice(3)))');
+  const drill = start(`node.exe "$ZKW_PROGRAM" drill -- '.\\service' {zk} 'a&b' 'c|d e'`);
+  await drill.shows('["a&b","c|d e"]');
+  expect(await drill.exitCode).toBe(3);
+});
+
 it('starts a local server with the Java in JAVA_HOME', async () => {
   const [port = 0, admin = 0] = await freePorts(2);
   const localPorts = () => ({ client: port, admin, quorum: 0, election: 0 });

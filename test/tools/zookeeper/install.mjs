@@ -13,7 +13,16 @@ export const NEWEST_RELEASE = '3.9.6';
  * One of Apache's releases from each line that we support, oldest first. 3.9.3 is also here because
  * it is widely deployed, and lacks fixes that the rest of its line has, such as ZOOKEEPER-4846.
  */
-export const RELEASES = ['3.4.14', '3.5.10', '3.6.4', '3.7.2', '3.8.6', '3.9.3', NEWEST_RELEASE, '3.10.0'];
+export const RELEASES = [
+  '3.4.14',
+  '3.5.10',
+  '3.6.4',
+  '3.7.2',
+  '3.8.6',
+  '3.9.3',
+  NEWEST_RELEASE,
+  '3.10.0',
+];
 
 const SYSTEM_FOLDER = '/usr/share/java';
 
