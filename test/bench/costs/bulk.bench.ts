@@ -96,6 +96,28 @@ it('exports, compares and imports 200,000 znodes', async () => {
   }
 });
 
+it('exports and imports a folder of 30,000 znodes', async () => {
+  const target = await startStandalone({ heap: '1g', tickTime: 2000 });
+  onTestFinished(() => target.stop());
+  const folder = mkdtempSync(join(tmpdir(), 'zkw-folder-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const { connectString } = target;
+  await createZnodes((await connected(connectString)).client, [...tree('/source', 30)]);
+  const cpuSeconds = async (...args: string[]): Promise<number> =>
+    (await runNode([program, ...args, '--rate', 'unlimited'])).cpuMicroseconds / 1e6;
+  const measure = async (name: string) => ({
+    export: await cpuSeconds('export', connectString, '/source', '-o', `${folder}/${name}`),
+    import: await cpuSeconds('import', `${folder}/${name}`, connectString, `/${name[0]}`),
+  });
+
+  const theirs = await measure('one.yaml');
+  const ours = await measure('many/');
+  for (const command of ['export', 'import'] as const) {
+    const row = { what: `zkw ${command}, as a folder`, unit: 's CPU', against: 'as a YAML file' };
+    record({ ...row, ours: ours[command], theirs: theirs[command], target: 2 });
+  }
+});
+
 it('leaves room for another client’s writes at the default rate', async () => {
   const { connectString } = server;
   const { measureP99, runZkwApart: zkw } = await startOtherClient(server, '/written');
