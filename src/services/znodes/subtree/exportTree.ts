@@ -2,12 +2,13 @@ import * as l10n from '../../../base/l10n';
 import { UserError } from '../../../base/userError';
 import type { AclEntry } from '../../../domain/znodes/acl';
 import { displayName } from '../../../domain/znodes/displayName';
-import { parsePath, ROOT, type ZPath } from '../../../domain/znodes/path';
+import { parentPath, parsePath, ROOT, type ZPath } from '../../../domain/znodes/path';
 import type { ZkReader } from '../../../zk/api/client';
 import { ZkError } from '../../../zk/api/errors';
 import { isMasked, maskEntry } from '../../../zk/api/permission';
 import { createRetryingReader } from '../../../zk/api/retryingReader';
 import { writeFileAtomically } from '../../files/privateFile';
+import { skippedZnode } from './ancestors';
 import { rebasePath } from './copyPaths';
 import type { TreeZnode } from './difference';
 import { liveTree, openTree, type LiveTreeOptions } from './openTree';
@@ -15,7 +16,7 @@ import { formatClosingLine, formatExportHeader } from './treeComments';
 import { formatTree } from './treeFile';
 import { writeFolder } from './znodeFolder';
 
-export interface ExportOptions extends LiveTreeOptions {
+export interface ExportOptions extends Omit<LiveTreeOptions, 'isExcluded'> {
   /** The name of the connection, for the header. */
   readonly name: string;
   /** The connection's chroot, which lets an import recognize a wrong target. */
@@ -27,6 +28,11 @@ export interface ExportOptions extends LiveTreeOptions {
   readonly digestIds?: boolean | (() => Promise<boolean>);
   /** Called for each znode that is exported without a hash, so that an import can't restore its ACL. */
   readonly onMasked?: () => void;
+  /**
+   * The subtrees to leave out, relative to the top. The export marks each like an unreadable znode,
+   * so that importing it never deletes them.
+   */
+  readonly excluded?: readonly ZPath[];
 }
 
 /** Exports a subtree as YAML, in chunks. */
@@ -98,11 +104,19 @@ export async function exportFolder(
 export async function* exportedZnodes(
   client: ZkReader,
   top: ZPath,
-  { digestIds = false, onMasked, ...options }: ExportOptions,
+  { digestIds = false, onMasked, onZnode, excluded = [], ...options }: ExportOptions,
 ): AsyncGenerator<TreeZnode> {
   let include = digestIds;
   let hasData = false;
-  for await (const znode of liveTree(client, top, options)) {
+  const tops = new Set<ZPath | undefined>(excluded.map((path) => rebasePath(path, ROOT, top)));
+  const isExcluded = (path: ZPath): boolean => tops.size > 0 && tops.has(parentPath(path));
+  for await (const znode of liveTree(client, top, { ...options, isExcluded })) {
+    if (excluded.includes(znode.path)) {
+      yield skippedZnode(znode.path, znode.isEphemeral);
+      continue;
+    }
+
+    onZnode?.(znode);
     if (znode.isEphemeral && znode.path === ROOT) {
       throw new UserError(l10n.t('{0} is ephemeral, so nothing was exported.', top));
     }

@@ -28,7 +28,10 @@ import { openSourceFile, readAll, readStart, readValueFile, type SourceFile } fr
 import { parseExportOrigin, type ExportOrigin } from './treeComments';
 import { openTreeFile } from './treeFile';
 
-export interface LiveTreeOptions extends Pick<ReadTreeOptions, 'rateLimiter' | 'onClosed'> {
+export interface LiveTreeOptions extends Pick<
+  ReadTreeOptions,
+  'rateLimiter' | 'onClosed' | 'isExcluded'
+> {
   /** Called for each znode. */
   readonly onZnode?: ((znode: TreeZnode) => void) | undefined;
 }

@@ -47,15 +47,18 @@ const SAMPLED_NAMES = 20;
 export async function importInto(
   selected: ZnodeContext,
   services: ChangesViewServices,
-  { offersPlaces = true } = {},
+  purpose: 'import' | 'compare' = 'import',
 ): Promise<Comparison | undefined> {
   const { session } = selected;
-  const title = l10n.t('Import into {0}', displayName(selected.path));
+  const offersPlaces = purpose === 'import';
+  const title = offersPlaces
+    ? l10n.t('Import into {0}', displayName(selected.path))
+    : l10n.t('Compare {0} and Below', displayName(selected.path, 60));
   const kind = await askFileOrFolder(title, services);
   const [chosen] =
     (await askFilesToOpen({
       title,
-      openLabel: l10n.t('Import'),
+      openLabel: offersPlaces ? l10n.t('Import') : l10n.t('Compare'),
       canSelectFolders: kind !== 'file',
       canSelectFiles: kind !== 'folder',
     })) ?? [];
@@ -238,7 +241,7 @@ export async function compareWith(
     active: open.find(({ id }) => id !== selected.session.id),
   });
   if (choice === 'file') {
-    const comparison = await importInto(selected, services, { offersPlaces: false });
+    const comparison = await importInto(selected, services, 'compare');
     if (!comparison) throw new vscode.CancellationError();
     return { ...comparison, title, checked: [] };
   }
@@ -281,7 +284,7 @@ function compareLive(
     checked: [],
     ...(canSwap && { swap: () => compareLive(target, source, services) }),
     describeMoment: () => moment && l10n.t('The past state is from {0}.', moment),
-    compare: async (signal, onProgress, onUncompared) => {
+    compare: async (signal, onProgress, onUncompared, versions) => {
       // The user can go to another point in time, and then compare again.
       moment = services.connections.find(source.session.id)?.pointInTime;
       let znodes = 0;
@@ -301,6 +304,7 @@ function compareLive(
               readSide(left, source),
               emptyIfMissing(readSide(right, target)),
               onUncompared,
+              { onEqual: versions.add },
             ),
             LIMIT,
           ),

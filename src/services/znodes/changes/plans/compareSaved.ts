@@ -60,7 +60,7 @@ export async function compareSaved(
     const trail = new FolderTrail();
     for await (const group of inGroups(saved.znodes())) {
       const wanted = group.filter(({ ignored }) => ignored !== 'hidden');
-      yield* differences(group, counterparts.read(wanted, report), onUncompared, trail);
+      yield* differences(group, counterparts.read(wanted, report), onUncompared, { trail });
     }
   }
 
