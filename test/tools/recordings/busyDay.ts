@@ -18,7 +18,8 @@ const ELECTION = { from: TWO_AM + 600, to: TWO_AM + 628 };
 /** The default `snapCount`. */
 const TRANSACTIONS_PER_FILE = 100_000;
 
-type Write = 'create' | 'ephemeral' | 'set' | 'acl' | 'delete';
+/** `skip` creates and deletes a znode in one transaction, which advances its parent's counter. */
+type Write = 'create' | 'ephemeral' | 'set' | 'acl' | 'delete' | 'skip';
 type Step = readonly [does: Write, path: string, data?: string];
 
 interface Request {
@@ -100,6 +101,7 @@ const OPCODES = {
   set: OpCode.setData,
   acl: OpCode.setACL,
   delete: OpCode.delete,
+  skip: OpCode.multi,
   open: CREATE_SESSION,
   close: OpCode.closeSession,
   expire: OpCode.closeSession,
@@ -122,6 +124,7 @@ class Encoder {
     w.long(zxid);
     w.long(BigInt(ms));
     w.int(OPCODES[does]);
+    if (does === 'skip') return this.finishSkip(path);
     if (path !== '') w.string(path);
     if (does === 'open') w.int(30_000);
     if (does === 'delete') versions.delete(path);
@@ -141,6 +144,25 @@ class Encoder {
     }
 
     return w.take();
+  }
+
+  private finishSkip(path: string): Buffer {
+    const { w } = this;
+    const header = w.take();
+    w.string(path);
+    w.string('');
+    this.writeAcl(31);
+    w.bool(false);
+    w.int(-1);
+    const create = w.take();
+    w.string(path);
+    const remove = w.take();
+    w.int(2);
+    w.int(OpCode.create);
+    w.bytes(create);
+    w.int(OpCode.delete);
+    w.bytes(remove);
+    return Buffer.concat([header, w.take()]);
   }
 
   private writeAcl(permissions: number): void {

@@ -13,7 +13,7 @@ export function expectStagedNight(summary: string): void {
   expect(summary).toContain('/config/db · pool: 20 → 2');
   expect(summary).toContain('A new leader was elected');
   expect(summary).toMatch(/sessions? expired.*\/services\/checkout/);
-  expect(summary).toContain('/tenants/acme deleted along with 4 znodes');
+  expect(summary).toContain('/tenants/acme deleted, with 4 znodes below it');
   expect(summary).toContain('/config/flags ACL changed');
   expect(summary.trimEnd().split('\n').length, summary).toBeLessThanOrEqual(20);
 }

@@ -71,14 +71,14 @@ describe(`a busy day (ZKW_SEED=${SEED})`, { timeout: 120_000 }, () => {
       /^02:10:29 {2}4 sessions expired: \/services\/orders lost 4 znodes, regained 3$/,
       /^02:25:00 {2}\/config\/pool: 2 → 20$/,
       /^02:40:00 {2}\/ids\/next: \d+ → 0 \(by a brief session/,
-      /^02:50:00 {2}\/topics\/events-7 deleted along with 13 znodes$/,
+      /^02:50:00 {2}\/topics\/events-7 deleted, with 13 znodes below it$/,
       /^03:00:00 {2}\/offsets\/3 stopped changing/,
       /^03:10:00 {2}\/config\/flags ACL changed$/,
       /^03:20:00 {2}\/tenants: 20\d changed \(.*usually up to/,
       /^03:40:00 {2}\/queue: 6,0\d\d deleted, 6,0\d\d created/,
       /^04:00:00 {2}\/services\/search: 6 deleted, 4 created, 2 fewer than before/,
       /^04:30:\d\d {2}\/locks\/stock: \d+ znodes stayed for up to 15 min/,
-      /^Changes folded as routine: [\d,]+ \(\/ids\/next: /,
+      /^Routine changes not shown: [\d,]+ \(\/ids\/next: /,
     ]) {
       expect(
         lines.filter((line) => expected.test(line)),
@@ -110,7 +110,7 @@ describe('the rules', { timeout: 60_000 }, () => {
     expect((await summarize(folder)).join('\n')).toContain(loop);
     const whole = (await summarize(folder, '/', [])).join('\n');
     expect(whole).toContain(loop);
-    expect(whole).toContain('routine is judged from the range too');
+    expect(whole).toContain('may be hidden as routine');
   });
 
   it('shows bursts of leaked and expired sessions and elections in any subtree', async () => {
@@ -147,7 +147,7 @@ describe('the rules', { timeout: 60_000 }, () => {
     ]);
   });
 
-  it('gives a restless value one line, and hides a secret', async () => {
+  it('gives a value that keeps changing one line, and hides a secret', async () => {
     const log = quietDay();
     for (const i of range(5)) log.runTool(TWO_AM + i * HOUR, [['set', '/other', `v${i}`]]);
     log.runTool(TWO_AM + 10, [['set', '/app/password', 'hunter2']]);
@@ -178,7 +178,90 @@ describe('the rules', { timeout: 60_000 }, () => {
 
     const lines = episodesOf(await summarize(write(log)));
     expect([lines.length, lines[0]]).toEqual([31, '/other deleted']);
-    expect(lines.at(-1)).toMatch(/^Other episodes: 11\./);
+    expect(lines.at(-1)).toMatch(/^Other events: 11\./);
+  });
+
+  it('keeps edits on the screen, although sessions without znodes expire', async () => {
+    const log = quietDay();
+    log.runTool(TWO_AM, [['set', '/other', 'new']]);
+    for (const i of range(40)) log.add(TWO_AM + 300 * i + 90, log.open(TWO_AM + 300 * i), 'expire');
+    expect(episodesOf(await summarize(write(log)))[0]).toBe('/other: old → new');
+  });
+
+  it('keeps a worker’s deletes apart from those of whoever deletes its queue', async () => {
+    const log = quietDay();
+    const items = range(40).map((i) => `/other/entry-${i}`);
+    log.runTool(
+      HOUR,
+      items.map((path) => ['create', path]),
+    );
+    const worker = log.open(TWO_AM - 10);
+    items.slice(0, 20).forEach((path, i) => log.add(TWO_AM + i / 10, worker, 'delete', path));
+    log.runTool(
+      TWO_AM + 3,
+      [...items.slice(20), '/other'].map((path) => ['delete', path]),
+    );
+    expect(episodesOf(await summarize(write(log)))).toEqual([
+      '/other: 20 deleted',
+      '/other deleted, with 20 znodes below it',
+    ]);
+  });
+
+  it('counts the items of a deleted queue, although their deletion is routine', async () => {
+    const log = quietDay();
+    const [app, operator] = [log.open(5), log.open(5)];
+    for (let time = 10; time < TWO_AM; time += 5) {
+      log.add(time, app, 'create', `/other/entry-${time}`);
+      if (time + 109 < TWO_AM) log.add(time + 109, app, 'delete', `/other/entry-${time}`);
+      else log.add(TWO_AM + 1, operator, 'delete', `/other/entry-${time}`);
+    }
+
+    log.add(TWO_AM + 1.5, operator, 'delete', '/other');
+    expect(episodesOf(await summarize(write(log)))).toEqual([
+      '/other deleted, with 21 znodes below it',
+    ]);
+  });
+
+  it('joins the sessions of a shell loop', async () => {
+    const log = quietDay();
+    for (const i of range(3)) log.runTool(TWO_AM + i / 2, [['create', `/other/route-${i}`]]);
+    expect(episodesOf(await summarize(write(log)))).toEqual(['/other: 3 created']);
+  });
+
+  it('does not count skipped sequence numbers as znodes', async () => {
+    const log = quietDay();
+    const skips = range(50).map(() => ['skip', '/backlog/zkw-counter'] as const);
+    log.runTool(TWO_AM, [['create', '/backlog'], ...skips, ['create', '/backlog/item']]);
+    expect(episodesOf(await summarize(write(log)))).toEqual([
+      '/backlog created, with 1 znode below it',
+    ]);
+  });
+
+  it('dates a leak of sessions by its beginning, and not by an earlier dip', async () => {
+    const log = quietDay();
+    for (const i of range(2)) {
+      log.add(TWO_AM - HOUR, log.open(5), 'close');
+      log.open(TWO_AM - HOUR + 1 + i);
+    }
+
+    for (const i of range(40)) log.open(TWO_AM + i);
+    expect((await summarize(write(log)))[1]).toMatch(/02:00:00 {2}Open sessions rose by 40 /);
+  });
+
+  it('names what a failover lost, and counts no other member’s return as its own', async () => {
+    const log = quietDay();
+    const [primary, replica] = [log.open(5), log.open(5)];
+    log.add(6, primary, 'ephemeral', '/app/members/a');
+    log.add(6, primary, 'ephemeral', '/app/leader', 'a');
+    log.add(6, replica, 'ephemeral', '/app/members/b');
+    log.add(TWO_AM, primary, 'expire');
+    log.add(TWO_AM + 1, replica, 'ephemeral', '/app/leader', 'b');
+    log.add(TWO_AM + 2, replica, 'delete', '/app/members/b');
+    log.add(TWO_AM + 3, replica, 'ephemeral', '/app/members/b');
+    expect(episodesOf(await summarize(write(log)))).toEqual([
+      '1 session expired: /app/members and 1 more lost 2 znodes, regained 1 (/app/members/a, /app/leader: a → b)',
+      '/app/members/b: 1 deleted, 1 created, as many znodes as before',
+    ]);
   });
 
   it('says that a range is outside the log, and never that nothing happened', async () => {

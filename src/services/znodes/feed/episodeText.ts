@@ -19,6 +19,7 @@ import type {
 import { kindOf } from '../../../domain/znodes/episodes/kinds';
 import { baseName, ROOT, type ZPath } from '../../../domain/znodes/path';
 import { parseUrlName } from '../../../domain/znodes/urlName';
+import { isSameData } from '../../../zk/wire/nullData';
 import { countZnodes } from '../changes/changeText';
 import { rebasePath } from '../subtree/copyPaths';
 import { formatTransition } from './fieldChange';
@@ -63,8 +64,8 @@ export function nameWrite(type: WriteType): string {
   }
 }
 
-export const withOthers = (verb: string, others = 0): string =>
-  others > 0 ? l10n.t('{0} along with {1}', verb, countZnodes(others)) : verb;
+export const withDescendants = (verb: string, count = 0): string =>
+  count > 0 ? l10n.t('{0}, with {1} below it', verb, countZnodes(count)) : verb;
 
 /** Says what happened to one znode, as in `/a deleted` or `/a: 30 → 45`. */
 export function describeWrite(path: ZPath, verb: string, transition?: string): string {
@@ -94,7 +95,7 @@ export function describeEpisode(episode: LogEpisode, style: EpisodeStyle): Episo
         ...describeOddity(episode.oddity),
       );
     case 'expiry':
-      return told(describeExpiry(episode, style), ...until);
+      return told(describeExpiry(episode, style), ...nameExpired(episode, style), ...until);
     case 'lingering':
       return told(describeLingering(episode, style), describeLifetime(episode.usualMs));
     case 'pause':
@@ -124,17 +125,19 @@ export function describeSummaryLimits(summary: LogSummary): string {
     range.since < logged.since && l10n.t('History begins at {0}.', formatTime(logged.since)),
     range.until > logged.until && l10n.t('The log ends at {0}.', formatTime(logged.until)),
     isOwnBaseline &&
-      l10n.t('The log has too little outside this range, so routine is judged from the range too.'),
+      l10n.t(
+        'The log has little to compare this period with, so a change that repeats within it may be hidden as routine.',
+      ),
     unlisted > 0 &&
       l10n.t('{0} more changes are not listed. Choose a shorter range.', formatCount(unlisted)),
   );
 }
 
-export function describeFolded(routine: readonly RoutineCount[], style: EpisodeStyle): EpisodeText {
+export function describeHidden(routine: readonly RoutineCount[], style: EpisodeStyle): EpisodeText {
   const total = routine.reduce((sum, { count }) => sum + count, 0);
   const named = routine.slice(0, NAMED_ROUTINES).map((one) => describeRoutine(one, style));
   return {
-    text: l10n.t('Changes folded as routine: {0}', formatCount(total)),
+    text: l10n.t('Routine changes not shown: {0}', formatCount(total)),
     note: commaList(routine.length > named.length ? [...named, '…'] : named),
   };
 }
@@ -172,7 +175,7 @@ function describeChanges(episode: ChangesEpisode, style: EpisodeStyle): string {
   }
 
   if (types.length === 1 && hasTop && (type === 'create' || type === 'delete')) {
-    return describeWrite(path, withOthers(nameWrite(type), count - 1));
+    return describeWrite(path, withDescendants(nameWrite(type), count - 1));
   }
 
   const parts = types.map((one) => countWrites(one, formatCount(counts[one])));
@@ -233,6 +236,19 @@ function describeExpiry(episode: ExpiryEpisode, style: EpisodeStyle): string {
   const where = showWithOthers(parents[0], parents.length - 1, style);
   const counts = [countZnodes(lost), formatCount(regained)];
   return l10n.t('{0}: {1} lost {2}, regained {3}', expired, where, ...counts);
+}
+
+/** Names the lost znodes if they are few, and shows the new value of one that was taken over. */
+function nameExpired({ named, lost }: ExpiryEpisode, style: EpisodeStyle): string[] {
+  if (lost > named.length) return [];
+  return named.map(({ path, replacement }) => {
+    const isChanged = replacement && !isSameData(replacement.before, replacement.after);
+    const transition =
+      isChanged && style.showsValues
+        ? formatTransition(path, replacement.acl, replacement.before, replacement.after)
+        : undefined;
+    return transition ? l10n.t('{0}: {1}', show(path, style), transition) : show(path, style);
+  });
 }
 
 function describeLingering(episode: LingeringEpisode, style: EpisodeStyle): string {

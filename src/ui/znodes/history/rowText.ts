@@ -10,7 +10,11 @@ import { ROOT, type ZPath } from '../../../domain/znodes/path';
 import { maskUrlNames } from '../../../domain/znodes/values/secrets';
 import { countZnodes } from '../../../services/znodes/changes/changeText';
 import { describeChange } from '../../../services/znodes/changes/plans/undoText';
-import { describeWrite, nameWrite, withOthers } from '../../../services/znodes/feed/episodeText';
+import {
+  describeWrite,
+  nameWrite,
+  withDescendants,
+} from '../../../services/znodes/feed/episodeText';
 import { isFeedMark, type FeedGap } from '../../../services/znodes/feed/feedEvent';
 import { formatTransition } from '../../../services/znodes/feed/fieldChange';
 import { rebasePath } from '../../../services/znodes/subtree/copyPaths';
@@ -213,7 +217,7 @@ function describeLoggedChange({ type, cause, descendants }: PastChange): string 
   if (cause === 'expireSession') return l10n.t('session expired');
   if (cause === 'closeSession') return l10n.t('session closed');
   if (cause === 'deleteContainer') return l10n.t('removed by the server');
-  return withOthers(nameWrite(type), descendants?.count);
+  return withDescendants(nameWrite(type), descendants?.count);
 }
 
 /** A row's summary: its values as `30 → 45`, or how many znodes it wrote. */
@@ -258,3 +262,6 @@ export class RowValueReader {
 
 const hasValues = ({ entry: { kind, isComplete } }: JournalRow): boolean =>
   isComplete && (kind === 'setData' || kind === 'replace' || kind === 'sync');
+
+const withOthers = (verb: string, others: number): string =>
+  others > 0 ? l10n.t('{0} along with {1}', verb, countZnodes(others)) : verb;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { LogEntry } from '../../../src/dataFolder/logFile';
-import { SubtreeDeletions } from '../../../src/dataFolder/subtreeDeletions';
-import type { ZPath } from '../../../src/domain/znodes/path';
+import type { LogEntry } from '../../../../../src/dataFolder/logFile';
+import { SubtreeDeletions } from '../../../../../src/domain/znodes/episodes/subtreeDeletions';
+import type { ZPath } from '../../../../../src/domain/znodes/path';
 
 /** One client's operation, and its delay in milliseconds after the previous step. */
 type Step = readonly [

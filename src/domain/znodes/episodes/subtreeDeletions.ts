@@ -1,5 +1,5 @@
-import { lineage, parentPath, type ZPath } from '../domain/znodes/path';
-import type { LogEntry } from './logFile';
+import { lineage, parentPath, type ZPath } from '../path';
+import type { LogStep } from './episode';
 
 /** A session's deletes belong together only if they are at most this far apart. */
 const DELETE_GAP_MS = 5_000;
@@ -23,7 +23,7 @@ interface Run extends DeletedDescendants {
   refills: number;
 }
 
-type Transaction = Pick<LogEntry, 'session' | 'zxid' | 'time'>;
+type Transaction = Pick<LogStep, 'session' | 'zxid' | 'time'>;
 
 /**
  * Recognizes recursive deletes in a log. ZooKeeper has no such operation: a client deletes a subtree

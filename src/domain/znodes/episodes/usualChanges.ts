@@ -16,7 +16,7 @@ const MAX_CACHED_PATHS = 2_000;
 const MAX_BRIEF_SESSIONS = 100_000;
 
 /** How often one operation is applied to one kind of path. */
-class Habit {
+class Frequency {
   /** The count of each slot of the baseline in which it occurred. */
   readonly rates = new ValueBuckets();
   /** The counts of the range's slots that may turn out to be surges. */
@@ -53,7 +53,7 @@ class Habit {
 /** The log's statistics for the paths that share a mask. */
 export interface PathKind {
   readonly name: string;
-  readonly habits: Map<WriteType | 'expire', Habit>;
+  readonly frequencies: Map<WriteType | 'expire', Frequency>;
   lifetimes: ValueBuckets | undefined;
   /** How soon its znodes are deleted, if that is routine. */
   usualLifetimeMs: number | undefined;
@@ -65,13 +65,13 @@ export type WriteJudgment = 'routine' | 'new' | Oddity;
 interface YoungSession {
   readonly openedAt: number;
   /** What it did in the baseline. */
-  readonly habits: Set<Habit>;
+  readonly frequencies: Set<Frequency>;
   /** Whether it did something in the range that may be new for a brief session. */
   isSuspect: boolean;
 }
 
 /** Learns which changes are routine from one pass over a log, and then judges those of the range. */
-export class Habits {
+export class UsualChanges {
   private readonly kinds = new Map<string, PathKind>();
   /** Masking is the costliest step, and most paths recur soon. */
   private readonly recent = new Map<string, PathKind>();
@@ -84,9 +84,9 @@ export class Habits {
     const { time, session, sessionEvent, writes } = step;
     if (sessionEvent === 'opened') {
       makeRoom(this.youngSessions, ({ openedAt }) => openedAt);
-      this.youngSessions.set(session, { openedAt: time, habits: new Set(), isSuspect: false });
+      this.youngSessions.set(session, { openedAt: time, frequencies: new Set(), isSuspect: false });
     } else if (sessionEvent === 'expired') {
-      habitOf(this.findExpiredKind(step), 'expire').count(time, this.baseline);
+      frequencyOf(this.findExpiredKind(step), 'expire').count(time, this.baseline);
     } else for (const write of writes) this.learnWrite(step, write);
 
     if (sessionEvent === 'closed' || sessionEvent === 'expired') this.endSession(step);
@@ -95,10 +95,10 @@ export class Habits {
   /** Call it after the last `learn`. */
   finish(): void {
     for (const kind of this.kinds.values()) {
-      for (const habit of kind.habits.values()) habit.finish();
+      for (const frequency of kind.frequencies.values()) frequency.finish();
 
-      const deletes = kind.habits.get('delete');
-      const created = kind.habits.get('create')?.total ?? 0;
+      const deletes = kind.frequencies.get('delete');
+      const created = kind.frequencies.get('create')?.total ?? 0;
       const isTransient =
         deletes &&
         deletes.rates.count >= ROUTINE_SLOTS &&
@@ -115,7 +115,7 @@ export class Habits {
     let kind = this.kinds.get(name);
     if (!kind) {
       makeRoom(this.kinds, countSlots);
-      kind = { name, habits: new Map(), lifetimes: undefined, usualLifetimeMs: undefined };
+      kind = { name, frequencies: new Map(), lifetimes: undefined, usualLifetimeMs: undefined };
       this.kinds.set(name, kind);
     }
 
@@ -129,11 +129,11 @@ export class Habits {
   }
 
   judgeWrite({ time, session }: LogStep, write: LoggedWrite, kind: PathKind): WriteJudgment {
-    const habit = kind.habits.get(write.type);
+    const frequency = kind.frequencies.get(write.type);
     const slots = write.isContainer ? CONTAINER_SLOTS : ROUTINE_SLOTS;
-    if (!habit || habit.rates.count < slots) return 'new';
+    if (!frequency || frequency.rates.count < slots) return 'new';
 
-    const surge = this.findSurge(habit, time);
+    const surge = this.findSurge(frequency, time);
     if (surge) return surge;
 
     const usualMs = kind.usualLifetimeMs;
@@ -142,18 +142,18 @@ export class Habits {
       return { type: 'lifetime', usualMs };
     }
 
-    const isStranger = !habit.hasBriefWriter && this.briefSessions.has(session);
-    return isStranger ? { type: 'writer' } : 'routine';
+    const isUnusualWriter = !frequency.hasBriefWriter && this.briefSessions.has(session);
+    return isUnusualWriter ? { type: 'writer' } : 'routine';
   }
 
   /** Only the log outside the range can prove that expirations are routine. */
   isRoutineExpiry(time: number, kind: PathKind): boolean {
-    const habit = kind.habits.get('expire');
-    if (!habit || this.baseline.includesRange) return false;
-    return habit.rates.count >= ROUTINE_SLOTS && !this.findSurge(habit, time);
+    const frequency = kind.frequencies.get('expire');
+    if (!frequency || this.baseline.includesRange) return false;
+    return frequency.rates.count >= ROUTINE_SLOTS && !this.findSurge(frequency, time);
   }
 
-  private findSurge({ busySlots, usualRate }: Habit, time: number): Oddity | undefined {
+  private findSurge({ busySlots, usualRate }: Frequency, time: number): Oddity | undefined {
     const { baseline } = this;
     if ((busySlots.get(baseline.slotOf(time)) ?? 0) <= ODD_FACTOR * usualRate) return undefined;
     return { type: 'rate', usualCount: usualRate, slotMs: baseline.slotMs };
@@ -161,18 +161,18 @@ export class Habits {
 
   private learnWrite({ time, session }: LogStep, write: LoggedWrite): void {
     const kind = this.findKind(write.path);
-    const habit = habitOf(kind, write.type);
-    habit.count(time, this.baseline);
+    const frequency = frequencyOf(kind, write.type);
+    frequency.count(time, this.baseline);
 
     const isBaseline = this.baseline.has(time);
     if (isBaseline && write.type === 'delete' && write.before && !write.isContainer) {
       (kind.lifetimes ??= new ValueBuckets()).add(Math.max(0, time - write.before.ctime));
     }
 
-    const young = habit.hasBriefWriter ? undefined : this.youngSessions.get(session);
+    const young = frequency.hasBriefWriter ? undefined : this.youngSessions.get(session);
     if (!young) return;
     if (time - young.openedAt > BRIEF_SESSION_MS) this.youngSessions.delete(session);
-    else if (isBaseline) young.habits.add(habit);
+    else if (isBaseline) young.frequencies.add(frequency);
     else young.isSuspect = true;
   }
 
@@ -181,7 +181,7 @@ export class Habits {
     this.youngSessions.delete(session);
     if (!young || time - young.openedAt > BRIEF_SESSION_MS) return;
 
-    for (const habit of young.habits) habit.hasBriefWriter = true;
+    for (const frequency of young.frequencies) frequency.hasBriefWriter = true;
     if (young.isSuspect && this.briefSessions.size < MAX_BRIEF_SESSIONS) {
       this.briefSessions.add(session);
     }
@@ -191,11 +191,11 @@ export class Habits {
 export const isOverdue = (ageMs: number, usualMs: number): boolean =>
   ageMs > Math.max(ODD_FACTOR * usualMs, MIN_ODD_LIFETIME_MS);
 
-function habitOf({ habits }: PathKind, operation: WriteType | 'expire'): Habit {
-  let habit = habits.get(operation);
-  if (!habit) habits.set(operation, (habit = new Habit()));
-  return habit;
+function frequencyOf({ frequencies }: PathKind, operation: WriteType | 'expire'): Frequency {
+  let frequency = frequencies.get(operation);
+  if (!frequency) frequencies.set(operation, (frequency = new Frequency()));
+  return frequency;
 }
 
-const countSlots = ({ habits }: PathKind): number =>
-  [...habits.values()].reduce((total, { rates }) => total + rates.count, 0);
+const countSlots = ({ frequencies }: PathKind): number =>
+  [...frequencies.values()].reduce((total, { rates }) => total + rates.count, 0);
