@@ -1,5 +1,6 @@
 // How a later write tells our text from the user's. A wholly generated file ends with its hash, and
 // a file that is merged by key has a comment with the hashes of the values that the plan wrote.
+// That comment, the *record*, also lists the servers that the plan has counted.
 
 import { splitAtAnyBreak } from '../../../../base/lines';
 import { encodeUtf8 } from '../../../common/textCoding';
@@ -55,11 +56,38 @@ export function readRecord(text: string): ReadonlyMap<string, string> | undefine
   return new Map([...entries].map(([, key = '', hash = '']) => [key, hash]));
 }
 
+/** The IDs of the servers that a plan has counted. A server whose role was changed is the user's. */
+export interface CountedServers {
+  readonly voters: readonly number[];
+  readonly observers: readonly number[];
+}
+
+const COUNTED = /^# \[plan wrote\] The plan’s voters: ([^;\n]*); observers: (.*)/m;
+
+/** Undefined for a handwritten file, and for one from a release that didn't record its servers. */
+export function readCountedServers(text: string): CountedServers | undefined {
+  const [, voters, observers] = COUNTED.exec(text) ?? [];
+  if (voters === undefined || observers === undefined) return undefined;
+
+  const parseIds = (ids: string): number[] => (ids.match(/\d+/g) ?? []).map(Number);
+  return { voters: parseIds(voters), observers: parseIds(observers) };
+}
+
+function formatCountedServers({ voters, observers }: CountedServers): string {
+  const formatIds = (ids: readonly number[]): string => ids.join(', ') || 'none';
+  return `The plan’s voters: ${formatIds(voters)}; observers: ${formatIds(observers)}`;
+}
+
 /** Updates the record in `text`, or appends one. It has no values, which Replace All would change. */
-export function withRecord(text: string, values: readonly (readonly [string, string])[]): string {
+export function withRecord(
+  text: string,
+  values: readonly (readonly [string, string])[],
+  servers?: CountedServers,
+): string {
   const entries = values.map(([key, value]) => `${key} ${hashOf(value)}`);
-  const rows = [RECORD_TITLE];
+  const rows = servers && values.length === 0 ? [] : [RECORD_TITLE];
   while (entries.length > 0) rows.push(entries.splice(0, ENTRIES_PER_LINE).join(', '));
+  if (servers) rows.push(formatCountedServers(servers));
 
   const record = rows.map((row) => RECORD + row).join('\n');
   const lines = text.split('\n');
@@ -70,5 +98,6 @@ export function withRecord(text: string, values: readonly (readonly [string, str
       .join('\n');
   }
 
-  return values.length === 0 ? text : `${text}${text.endsWith('\n') ? '' : '\n'}\n${record}\n`;
+  if (values.length === 0 && !servers) return text;
+  return `${text}${text.endsWith('\n') ? '' : '\n'}\n${record}\n`;
 }

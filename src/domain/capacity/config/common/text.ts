@@ -65,6 +65,13 @@ export const numberSteps = (steps: readonly (readonly string[] | false)[]): stri
 /** Whether a line is a generated `# [plan]` comment. */
 export const isReason = (line: string): boolean => /^\s*# \[plan\] /.test(line);
 
+/** Returns the generated comments right above a line. */
+export function reasonsAbove(lines: readonly string[], line: number): string[] {
+  let first = line;
+  while (isReason(lines[first - 1] ?? '')) first--;
+  return lines.slice(first, line);
+}
+
 /** Removes generated comments before a file is searched, because they quote a plan's free text. */
 export const withoutReasons = (text = ''): string =>
   splitAtAnyBreak(text)

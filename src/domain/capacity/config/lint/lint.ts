@@ -5,8 +5,8 @@ import { isPlannedStandalone } from '../common/planValues';
 import { isListKey } from '../common/serverList';
 import { oneLine } from '../common/text';
 import { cfgNumber, parseZooCfg, type ZooCfg } from '../common/zooCfgParse';
-import { ensembleKeys, sizingKeys } from '../common/zooKeys';
-import { reconcileKeys } from '../merge/existingSettings';
+import { diskKeys, ensembleKeys, limitKeys, timeoutKeys } from '../common/zooKeys';
+import { reconcileKeys, usableNumber } from '../merge/existingSettings';
 import { keepDataFolders } from './dataFolders';
 import { countVoters, lintDynamicKeys, lintQuorum, lintServerLines, lintServers } from './ensemble';
 import { lintDuplicates, lintEntries, lintEscapes } from './entries';
@@ -94,13 +94,16 @@ function lintAgainstPlan(
   cfg: ZooCfg,
   { evaluated, file: planFile }: NearbyPlan,
 ): LintFinding[] {
+  const tickTime = usableNumber(cfg, 'tickTime') ?? evaluated.computed.resources.timeouts.tickTime;
   const planned = [
-    ...sizingKeys(evaluated),
+    ...timeoutKeys(evaluated, cfg.values.has('tickTime') ? tickTime : undefined),
+    ...limitKeys(evaluated),
+    ...diskKeys(evaluated),
     ...(isPlannedStandalone(evaluated) ? [] : ensembleKeys(evaluated)),
   ];
   // Values that are kept so that clients go on working are not findings.
-  const { keys } = reconcileKeys(planned, text);
-  const differing = keys.flatMap(({ key, value, reason }): LintFinding[] => {
+  const { keys } = reconcileKeys(planned, text, tickTime);
+  const differing = keys.flatMap(({ key, value }): LintFinding[] => {
     const entry = cfg.values.get(key);
     if (entry === undefined) return [];
 
@@ -108,6 +111,7 @@ function lintAgainstPlan(
       typeof value === 'number' ? cfgNumber(cfg, key) === value : entry.value === value;
     if (isSame) return [];
 
+    const reason = planned.find((it) => it.key === key)?.reason ?? '';
     const message = l10n.t('{2} assumes {0}={1}: {3}.', key, value, planFile, reason);
     return [warning('planValue', entry.valueRange, message, setValue(entry, String(value)))];
   });

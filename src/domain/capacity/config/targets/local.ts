@@ -70,7 +70,7 @@ export function localEnsemble(
           ...(isStandalone(servers) ? [] : ensembleKeys(evaluated)),
           ...members,
         ]),
-        (key) => !isListKey(key),
+        { isRecorded: (key) => !isListKey(key) },
       ),
       merge: { kind: 'keys', keeps: [], owns: ['server.'] },
     },

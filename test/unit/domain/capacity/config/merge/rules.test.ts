@@ -93,30 +93,34 @@ it.each([
   ['86400000ms', '86400001ms'],
 ])('takes a purge interval of %s as a day, and keeps %s', (same, longer) => {
   const planned = { key: 'autopurge.purgeInterval', value: 24, reason: '' };
-  const reconcile = (own: string) => reconcileKeys([planned], `dataDir=/zk\n${planned.key}=${own}`);
-  expect(reconcile(same)).toEqual({ keys: [planned], notes: [] });
+  const reconcile = (own: string) =>
+    reconcileKeys([planned], `dataDir=/zk\n${planned.key}=${own}`, 2000);
+  expect(reconcile(same)).toMatchObject({ keys: [{ value: 24 }], notes: [] });
   expect(String(reconcile(longer).keys[0]?.value)).toBe(longer);
 });
 
-it.each([
-  'initLimit',
-  'syncLimit',
-  'globalOutstandingLimit',
-  'snapCount',
-  'preAllocSize',
-  'commitLogCount',
-])('warns only if it lowers %s in a file that may be in use', (key) => {
-  const planned = [
-    { key, value: 10, reason: '' },
-    { key: 'tickTime', value: 1000, reason: '' },
-  ];
-  const kindsFor = (lines: string) =>
-    reconcileKeys(planned, expand(lines)).notes.map(({ kind }) => kind);
-  expect(kindsFor(`dataDir=/zk|tickTime=1000|${key}=11`)).toEqual(['settingChanged']);
-  expect(kindsFor(`dataDir=/zk|tickTime=1000|${key}=10`)).toEqual([]);
-  expect(kindsFor(`tickTime=1000|${key}=11`)).toEqual([]);
-  // ZooKeeper's default tick is longer than the planned one.
-  expect(kindsFor(`dataDir=/zk|${key}=10`)).toHaveLength(/^(init|sync)/.test(key) ? 1 : 0);
+it.each(['globalOutstandingLimit', 'snapCount', 'preAllocSize', 'commitLogCount'])(
+  'warns only if it lowers %s in a file that may be in use',
+  (key) => {
+    const planned = [
+      { key, value: 10, reason: '' },
+      { key: 'tickTime', value: 1000, reason: '' },
+    ];
+    const kindsFor = (lines: string) =>
+      reconcileKeys(planned, expand(lines), 1000).notes.map(({ kind }) => kind);
+    expect(kindsFor(`dataDir=/zk|tickTime=1000|${key}=11`)).toEqual(['settingChanged']);
+    expect(kindsFor(`dataDir=/zk|tickTime=1000|${key}=10`)).toEqual([]);
+    expect(kindsFor(`tickTime=1000|${key}=11`)).toEqual([]);
+  },
+);
+
+it.each(['initLimit', 'syncLimit'])('counts the user’s %s in the new ticks', (key) => {
+  const valueFor = (lines: string) =>
+    reconcileKeys([{ key, value: 10, reason: '' }], expand(lines), 1000).keys[0]?.value;
+  expect(valueFor(`tickTime=1000|${key}=11`)).toBe(11);
+  expect(valueFor(`tickTime=500|${key}=11`)).toBe(10);
+  // ZooKeeper's default tick is 3 s.
+  expect(valueFor(`${key}=10`)).toBe(30);
 });
 
 it.each(['\n', '\r\n', '\r'])(
