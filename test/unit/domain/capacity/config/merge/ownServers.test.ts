@@ -72,7 +72,9 @@ it('opens every file of a stored folder', async () => {
 
 describe('a write', () => {
   const CFG = 'written.zkconfig/zoo.cfg';
-  beforeEach(async () => void (await zkwPlan('written', '--write')));
+  beforeEach(async () => {
+    await zkwPlan('written', '--write');
+  });
 
   it('keeps a server whose role the user changed', async () => {
     await edit(CFG, 'zk5.example.com:2888:3888:participant', 'zk5.example.com:2888:3888:observer');
