@@ -3,6 +3,8 @@ export class FolderProblems {
   private readonly reported = new Set<string>();
   /** Whether data was lost. A log that was merely truncated by a server crash doesn't count. */
   hasLoss = false;
+  /** Whether two folders have different transactions with the same zxid. */
+  hasConflict = false;
 
   constructor(private readonly report: (message: string, isDamage: boolean) => void) {}
 

@@ -55,6 +55,7 @@ export class MergedLog {
       const at = first.zxid;
       const holders = heads.filter(({ next }) => next?.zxid === at);
       if (holders.some(({ next }) => next?.session !== first.session)) {
+        this.findings.hasConflict = true;
         this.findings.noteLoss(
           l10n.t('The folders disagree on {0}. Are they from the same ensemble?', formatZxid(at)),
         );

@@ -40,7 +40,8 @@ async function runGuard(
   const reports = new Map<Risk, { path: string; names: Set<string>; explains: Set<string> }>();
   await application.guard?.(
     new PlannedTree(index, context),
-    (risk, path, name = path || '/', write) => {
+    (reported, path, name = path || '/', write) => {
+      const risk = context.keepsCounters ? (reported.withCounters ?? reported) : reported;
       const merged = reports.get(risk) ?? { path, names: new Set(), explains: new Set() };
       reports.set(risk, merged);
       merged.names.add(name);

@@ -1,11 +1,14 @@
 import * as l10n from '../../../base/l10n';
+import { sentences } from '../../common/joinText';
 import type { Risk } from '../common/hazard';
 import {
   type InternalState,
   MAY_DISRUPT,
+  MAY_LOSE_DATA,
   type WriteVerdict,
   guardStates,
 } from '../common/internalState';
+import { adviseDataFolder } from '../common/manuals';
 import type { PlannedTree, RootedWrite } from '../common/plannedTree';
 import { coverageOf, parseTask, TABLE_CHILDREN } from './formats';
 import { rebuildZnodes } from './wording';
@@ -22,12 +25,13 @@ const TABLE_DELETED: Risk = {
 /** Sequence counters restart at 0, so new parts look like ones that were merged long ago. */
 const RESTORED: Risk = {
   severity: 'dataLoss',
+  withCounters: MAY_LOSE_DATA,
   effect: (names) =>
     l10n.t(
       'Re-created znodes restart their sequence counters, so ClickHouse will silently discard inserts: {0}.',
       names,
     ),
-  remedy: rebuildZnodes,
+  remedy: () => sentences(adviseDataFolder(), rebuildZnodes()),
 };
 
 const LOG_CHANGED: Risk = {

@@ -10,6 +10,8 @@ export interface PlannedChange {
 export interface GuardContext {
   /** The connection's chroot, or ''. Znodes above it can't be read. */
   readonly chroot: string;
+  /** Whether created znodes get their old versions and counters back, as in a restored data folder. */
+  readonly keepsCounters?: boolean;
   /** The current children; undefined if the znode doesn't exist or can't be read. */
   children(path: ZPath): Promise<readonly string[] | undefined>;
   /** The current value, empty for null data; undefined if the znode doesn't exist or can't be read. */
@@ -45,6 +47,8 @@ export interface Risk {
   readonly severity: Hazard['severity'];
   /** Omitted when the same application reports a graver or more specific loss of data. */
   readonly isMinor?: boolean;
+  /** The risk that remains with `GuardContext.keepsCounters`, if this one is about lost counters. */
+  readonly withCounters?: Risk;
   /** @param names the first few affected objects, escaped for display */
   effect(names: string, application: string): string;
   /**

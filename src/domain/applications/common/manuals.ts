@@ -17,3 +17,9 @@ export function splitManual(step: string): { text: string; url?: string } {
   const isManual = Object.values(MANUALS).some((manual) => url.startsWith(manual));
   return isManual ? { text: step.slice(0, -url.length), url } : { text: step };
 }
+
+/** The remedy for a copy that loses the versions and counters that an application relies on. */
+export const adviseDataFolder = (): string =>
+  l10n.t(
+    'To keep versions and counters, write a data folder with zkw restore. See “Move, split or restore an ensemble” in the manual.',
+  );

@@ -8,17 +8,19 @@ import {
   guardStates,
 } from '../common/internalState';
 import { field, jsonEntries, listDifferences, parseJsonObject } from '../common/json';
+import { adviseDataFolder } from '../common/manuals';
 import type { PlannedTree, RootedWrite } from '../common/plannedTree';
 
 /** Brokers skip notifications with lower numbers, and partition states with lower versions. */
 const COPIED: Risk = {
   severity: 'dataLoss',
+  withCounters: MAY_LOSE_DATA,
   effect: (names) =>
     l10n.t(
       'The copy in {0} lacks counters and versions that Kafka needs, so it can ignore new settings and ACLs, and lose messages.',
       names,
     ),
-  remedy: () => l10n.t('To move or restore Kafka’s znodes, copy ZooKeeper’s data folder instead.'),
+  remedy: adviseDataFolder,
 };
 
 const PRODUCER_IDS: Risk = {

@@ -61,6 +61,8 @@ export interface OpenFolder {
   readonly liveId: string | undefined;
   readonly sandbox: PrivateSandbox;
   position: LogPosition;
+  /** The files, and the point in time that the user has chosen in them. */
+  source: PointInTime;
   /** A temporary directory to delete when the folder is closed. */
   readonly temporary: string | undefined;
   /** Problems that haven't been shown to the user yet. */
@@ -149,6 +151,8 @@ export class DataFolders implements Disposable {
     const moving = folder.sandbox.request('goTo', at);
     this.context.showProgress(moving);
     folder.position = await moving;
+    const { folders, isDownload = false } = folder.source;
+    folder.source = { folders, isDownload, ...(at && { at: { zxid: folder.position.zxid } }) };
     await this.recordModes(folder);
     // Both make the tree and the editors read again, which the command doesn't wait for.
     inBackground(() => {
@@ -169,12 +173,13 @@ export class DataFolders implements Disposable {
     const { connections, secrets, log, workerFile, texts } = this.context;
     const [folder = ''] = folders;
     const problems: string[] = [];
+    const source = { folders, isSnapshot, isDownload: temporary !== undefined, ...(at && { at }) };
 
     // A data folder exposes everything that ACLs protect, so keep other local programs out.
     const sandbox = await startPrivateSandbox(
       {
         workerFile,
-        content: { folders, isSnapshot, isDownload: temporary !== undefined, ...(at && { at }) },
+        content: source,
         texts,
         onProblem: (message) => {
           log.warn(`${folder}: ${message}`);
@@ -198,7 +203,7 @@ export class DataFolders implements Disposable {
     const name = isTaken ? `${pastName} ${id}` : pastName;
 
     const { position = { zxid: 0n, time: undefined } } = sandbox;
-    const openFolder = { id, name, path: folder, liveId, sandbox, position, temporary, problems };
+    const openFolder = { id, name, path: folder, liveId, sandbox, position, source, temporary, problems };
     this.opened.set(id, openFolder);
     sandbox.admit(id);
     return openFolder;
@@ -241,7 +246,7 @@ export class DataFolders implements Disposable {
     });
   }
 
-  private formatPointInTime({ position: { zxid, time } }: OpenFolder): string {
+  formatPointInTime({ position: { zxid, time } }: OpenFolder): string {
     const pointInTime = formatZxid(zxid);
     return time === undefined ? pointInTime : `${this.context.describeTime(time)} · ${pointInTime}`;
   }

@@ -28,6 +28,10 @@ export function registerHistory(services: Services): vscode.Disposable {
     const { History } = await import('./history');
     return new History(await dataFolders.get(), context);
   });
+  const folderWriter = lazy(async () => {
+    const { DataFolderWriter } = await import('./writeDataFolder');
+    return new DataFolderWriter(await dataFolders.get(), context);
+  });
   const commands = registerCommands(log, {
     [Commands.dataFolderOpen]: async (clicked) => {
       const folders = await dataFolders.get();
@@ -36,6 +40,8 @@ export function registerHistory(services: Services): vscode.Disposable {
       const { openBackup } = await import('./openBackup');
       return openBackup(folders, toZnodeLocation(clicked)?.connectionId, context);
     },
+    [Commands.dataFolderWrite]: async (row) =>
+      (await folderWriter.get()).write(toZnodeLocation(row)),
     [Commands.historyShow]: async (clicked) => {
       // Without a clicked znode, show the history of a whole connection.
       const location = toZnodeLocation(clicked);
@@ -59,5 +65,5 @@ export function registerHistory(services: Services): vscode.Disposable {
     [Commands.historyFilter]: async () => (await history.get()).filter(),
     [Commands.historyRefresh]: async () => (await history.get()).refresh(),
   });
-  return vscode.Disposable.from(commands, history, dataFolders);
+  return vscode.Disposable.from(commands, history, folderWriter, dataFolders);
 }

@@ -1,0 +1,150 @@
+import { basename } from 'node:path';
+import * as vscode from 'vscode';
+import type { Disposable } from '../../../base/disposable';
+import * as l10n from '../../../base/l10n';
+import { UserError } from '../../../base/userError';
+import type { RestoreReport } from '../../../dataFolder/restore/planFolder';
+import {
+  describeFolder,
+  describeInstallation,
+  describeLoss,
+} from '../../../dataFolder/restore/restoreText';
+import type { RestoreRequest } from '../../../dataFolder/restore/source';
+import { displayName, toFileName } from '../../../domain/znodes/displayName';
+import { baseName, ROOT, type ZPath } from '../../../domain/znodes/path';
+import { expireUserActivation } from '../../shared/host/commandContext';
+import { toLocalPath } from '../../shared/host/fileUri';
+import { showOrOffer } from '../../shared/host/focus';
+import { chooseFileToSave } from '../../shared/host/saveFile';
+import { VirtualDocuments } from '../../shared/host/virtualDocuments';
+import { Canceled, type PickItem } from '../../shared/prompts/prompter';
+import type { ZnodeLocation } from '../../shared/znodes/znodeLocation';
+import type { DataFolderContext, DataFolders, OpenFolder } from './dataFolders';
+
+const SIGNS = { create: '+', update: '~', delete: '-' } as const;
+/** A dialog has room for this many lost writes. */
+const MAX_CHANGES_IN_DIALOG = 8;
+
+/** *Write Data Folder…*, which is `zkw restore` for a row of an open backup. */
+export class DataFolderWriter implements Disposable {
+  private readonly documents = new VirtualDocuments('zookeeper-restore');
+  private documentCount = 0;
+
+  constructor(
+    private readonly folders: DataFolders,
+    private readonly context: Pick<DataFolderContext, 'ui' | 'showProgress'>,
+  ) {}
+
+  /**
+   * Asks what to write and where, and then opens the new folder as a backup.
+   * @throws `Canceled` if the user dismisses a prompt or declines
+   */
+  async write(row: ZnodeLocation | undefined): Promise<void> {
+    const { ui, showProgress } = this.context;
+    const folder = this.folders.get(row?.connectionId);
+    if (!row || !folder) throw new UserError(l10n.t('The data folder is no longer open.'));
+
+    const request = await this.askWhatToWrite(folder, row.path);
+    const info = { title: l10n.t('Write Data Folder'), message: l10n.t('Reading {0}', folder.name) };
+    let report: RestoreReport;
+    let path: string | undefined;
+    try {
+      report = await ui
+        .progress(info, () => folder.sandbox.request('planRestore', request))
+        .finally(() => this.folders.reportProblems(folder));
+      await this.confirmLoss(report);
+      path = await askWhereToWrite(request);
+    } finally {
+      if (path === undefined) void folder.sandbox.request('finishRestore', path).catch(() => {});
+    }
+
+    expireUserActivation();
+    const writing = folder.sandbox.request('finishRestore', path);
+    showProgress(writing);
+    await writing;
+    this.announce(report, path);
+    await this.folders.openAt([path]);
+  }
+
+  dispose(): void {
+    this.documents.dispose();
+  }
+
+  private async askWhatToWrite(folder: OpenFolder, top: ZPath): Promise<RestoreRequest> {
+    const { ui } = this.context;
+    const isPast = folder.source.at !== undefined;
+    const when = this.folders.formatPointInTime(folder);
+    const name = displayName(top, 60);
+    const rest = top === ROOT ? '' : l10n.t('All other znodes stay at their latest state.');
+    const items: (PickItem<'whole' | 'only' | 'earlier'> | false)[] = [
+      isPast && { label: l10n.t('Set {0} Back to {1}', name, when), detail: rest, value: 'whole' },
+      top !== ROOT && {
+        label: l10n.t('Only {0}, for a New Ensemble', name),
+        detail: l10n.t('As of {0}. All other znodes are left out.', when),
+        value: 'only',
+      },
+      top === ROOT && !isPast && { label: l10n.t('Everything, as of {0}', when), value: 'whole' },
+      !isPast && !folder.source.isDownload && {
+        label: l10n.t('Set {0} Back to an Earlier Time…', name),
+        detail: rest,
+        value: 'earlier',
+      },
+    ];
+    const choice = await ui.pick({
+      title: l10n.t('Write Data Folder'),
+      placeholder: l10n.t('The folder is for stopped or new servers. What should it hold?'),
+      items: items.filter((item) => item !== false),
+    });
+    if (choice === 'earlier') await this.folders.goToPointInTime(folder.id);
+    return { ...folder.source, tops: [top], isOnly: choice === 'only' };
+  }
+
+  /** @throws `Canceled` unless nothing is lost, or the user accepts that */
+  private async confirmLoss(report: RestoreReport): Promise<void> {
+    const loss = describeLoss(report);
+    if (loss.length === 0) return;
+
+    const rows = report.changes.map(({ change, path }) => `${SIGNS[change]} ${displayName(path)}`);
+    const list = { label: l10n.t('List the Lost Writes'), value: 'list' } as const;
+    const fits = rows.length <= MAX_CHANGES_IN_DIALOG;
+    const answer = await this.context.ui.decide<'write' | 'list'>({
+      message: l10n.t('Write a data folder that loses later writes?'),
+      detail: [...loss, ...(fits ? rows : [])].join('\n'),
+      summary: loss[0],
+      actions: [{ label: l10n.t('Choose Where to Write…'), value: 'write' }, ...(fits ? [] : [list])],
+    });
+    if (answer === 'list') {
+      const name = l10n.t('Lost Writes');
+      const uri = this.addDocument(name, [...loss, '', ...rows].join('\n'));
+      await showOrOffer(name, () => vscode.commands.executeCommand('vscode.open', uri));
+    }
+
+    if (answer !== 'write') throw new Canceled();
+  }
+
+  private announce(report: RestoreReport, path: string): void {
+    const facts = describeFolder(report, path);
+    const text = [...facts, ...describeInstallation(report, path)].join('\n\n');
+    const steps = this.addDocument(l10n.t('Install {0}', basename(path)), text);
+    this.context.ui.notify({
+      severity: 'info',
+      message: facts[0] ?? '',
+      actions: [{ label: l10n.t('Show How to Install It'), command: 'vscode.open', argument: steps }],
+    });
+  }
+
+  private addDocument(name: string, text: string): vscode.Uri {
+    const query = String(++this.documentCount);
+    return this.documents.add({ path: `/${name}.txt`, query }, `${text}\n`);
+  }
+}
+
+/** @throws `Canceled` if the user dismisses the dialog */
+async function askWhereToWrite({ tops: [top = ROOT], isOnly }: RestoreRequest): Promise<string> {
+  const chosen = await chooseFileToSave(isOnly ? `${toFileName(baseName(top))}-data` : 'restored', {
+    title: l10n.t('Name the New Data Folder'),
+    saveLabel: l10n.t('Write'),
+  });
+  if (!chosen) throw new Canceled();
+  return toLocalPath(chosen);
+}
