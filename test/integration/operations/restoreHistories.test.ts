@@ -142,7 +142,9 @@ it.each(fc.sample(restores, { seed: SEED, numRuns: effort(6, 40), unbiased: true
     const { state: latest } = since.at(-1) ?? expect.unreachable();
     // A subtree that would not be in the folder is refused, so take its nearest ancestor instead.
     const nearest = (path: string): string =>
-      path === '/' || past.has(path) || (!isOnly && latest.has(path)) ? path : nearest(dirname(path));
+      path === '/' || past.has(path) || (!isOnly && latest.has(path))
+        ? path
+        : nearest(dirname(path));
     const tops = wanted.map(nearest);
 
     const flags = ['--at', hex(zxid), '--allow-data-loss', ...(isOnly ? ['--only'] : [])];

@@ -16,7 +16,9 @@ const JARS = ['curator-client', 'curator-framework', 'curator-recipes', 'guava']
 export type Recipe = 'mutex' | 'semaphore' | 'upgrade';
 
 /** Compiles one of the Curator clients in this folder, and returns the command that runs it. */
-export async function curatorCommand(name: 'Contender' | 'Queues' | 'Workload'): Promise<string[]> {
+export async function curatorCommand(
+  name: 'Caches' | 'Contender' | 'Queues' | 'Workload',
+): Promise<string[]> {
   const source = fileURLToPath(new URL(`${name}.java`, import.meta.url));
   const { javaPath, classPathJars } = await ensureZooKeeper();
   const jars = [...classPathJars, ...JARS].join(delimiter);
@@ -57,5 +59,20 @@ export class Workload extends Service {
     const isReady = async () => /^ready$/m.test(await readFile(workload.logFile, 'utf8'));
     await workload.launch(command, isReady);
     return workload;
+  }
+}
+
+/** A process that follows `/billing/config` with a `TreeCache`, a `CuratorCache` and a `SharedValue`. */
+export class Caches extends Service {
+  static async start(zooKeeper: string): Promise<Caches> {
+    const command = [...(await curatorCommand('Caches')), zooKeeper];
+    const caches = new Caches(await createDirectory());
+    await caches.launch(command, async () => (await caches.read()) !== undefined);
+    return caches;
+  }
+
+  /** Returns what the three believe, such as `{rate=1} {rate=1} 1`. */
+  async read(): Promise<string | undefined> {
+    return (await readFile(this.logFile, 'utf8')).match(/(?<=^caches ).*/gm)?.at(-1);
   }
 }

@@ -203,7 +203,17 @@ export class DataFolders implements Disposable {
     const name = isTaken ? `${pastName} ${id}` : pastName;
 
     const { position = { zxid: 0n, time: undefined } } = sandbox;
-    const openFolder = { id, name, path: folder, liveId, sandbox, position, source, temporary, problems };
+    const openFolder = {
+      id,
+      name,
+      path: folder,
+      liveId,
+      sandbox,
+      position,
+      source,
+      temporary,
+      problems,
+    };
     this.opened.set(id, openFolder);
     sandbox.admit(id);
     return openFolder;

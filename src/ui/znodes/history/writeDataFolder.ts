@@ -45,7 +45,10 @@ export class DataFolderWriter implements Disposable {
     if (!row || !folder) throw new UserError(l10n.t('The data folder is no longer open.'));
 
     const request = await this.askWhatToWrite(folder, row.path);
-    const info = { title: l10n.t('Write Data Folder'), message: l10n.t('Reading {0}', folder.name) };
+    const info = {
+      title: l10n.t('Write Data Folder'),
+      message: l10n.t('Reading {0}', folder.name),
+    };
     let report: RestoreReport;
     let path: string | undefined;
     try {
@@ -84,11 +87,12 @@ export class DataFolderWriter implements Disposable {
         value: 'only',
       },
       top === ROOT && !isPast && { label: l10n.t('Everything, as of {0}', when), value: 'whole' },
-      !isPast && !folder.source.isDownload && {
-        label: l10n.t('Set {0} Back to an Earlier Time…', name),
-        detail: rest,
-        value: 'earlier',
-      },
+      !isPast &&
+        !folder.source.isDownload && {
+          label: l10n.t('Set {0} Back to an Earlier Time…', name),
+          detail: rest,
+          value: 'earlier',
+        },
     ];
     const choice = await ui.pick({
       title: l10n.t('Write Data Folder'),
@@ -111,7 +115,10 @@ export class DataFolderWriter implements Disposable {
       message: l10n.t('Write a data folder that loses later writes?'),
       detail: [...loss, ...(fits ? rows : [])].join('\n'),
       summary: loss[0],
-      actions: [{ label: l10n.t('Choose Where to Write…'), value: 'write' }, ...(fits ? [] : [list])],
+      actions: [
+        { label: l10n.t('Choose Where to Write…'), value: 'write' },
+        ...(fits ? [] : [list]),
+      ],
     });
     if (answer === 'list') {
       const name = l10n.t('Lost Writes');
@@ -129,7 +136,9 @@ export class DataFolderWriter implements Disposable {
     this.context.ui.notify({
       severity: 'info',
       message: facts[0] ?? '',
-      actions: [{ label: l10n.t('Show How to Install It'), command: 'vscode.open', argument: steps }],
+      actions: [
+        { label: l10n.t('Show How to Install It'), command: 'vscode.open', argument: steps },
+      ],
     });
   }
 
