@@ -80,6 +80,7 @@ export class Rewind {
       const at = parentPath(path) ?? path;
       const parent = latest.get(at);
       if (!parent) return;
+
       const creations = (parent.creations + created) | 0;
       latest.place(at, { ...parent, creations, pzxid: transaction.zxid });
     };

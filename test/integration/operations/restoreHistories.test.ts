@@ -88,8 +88,8 @@ async function apply(kazoo: Kazoo, { kind, path, value, host }: Write): Promise<
     ephemeralChild: () => kazoo.create(`${path}/lock-`, '', { sequence: true, ephemeral: true }),
     delete: () => deleteTree(kazoo, path),
   };
-  const result = await actions[kind]().catch((error: Error) => {
-    expect(error.name).toMatch(/^(NoNode|NodeExists|NoChildrenForEphemerals)Error$/);
+  const result = await actions[kind]().catch((error: unknown) => {
+    expect((error as Error).name).toMatch(/^(NoNode|NodeExists|NoChildrenForEphemerals)Error$/);
   });
   await record(kazoo, typeof result === 'string' ? result : path);
 }
@@ -98,7 +98,7 @@ beforeAll(async () => {
   const extraConfig = { preAllocSize: 64, snapCount: 200, forceSync: 'no' };
   [source, target] = await Promise.all([startStandalone({ extraConfig }), startStandalone()]);
   await withKazoo(source, async (kazoo) => {
-    for (const write of fc.sample(writes, { seed: SEED, numRuns: WRITES, unbiased: true })) {
+    for (const write of fc.sample(fc.noBias(writes), { seed: SEED, numRuns: WRITES })) {
       await apply(kazoo, write);
     }
 
@@ -134,7 +134,7 @@ function expectOnlyForward(path: string, now: SeenZnode, seen: readonly SeenZnod
   }
 }
 
-it.each(fc.sample(restores, { seed: SEED, numRuns: effort(6, 40), unbiased: true }))(
+it.each(fc.sample(fc.noBias(restores), { seed: SEED, numRuns: effort(6, 40) }))(
   `restores $tops to step $step, only: $isOnly (ZKW_SEED=${SEED})`,
   async ({ tops: wanted, step, isOnly }) => {
     const since = history.slice(step);
