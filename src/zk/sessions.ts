@@ -13,7 +13,10 @@ export interface SessionChanges {
   readonly changes: readonly ZnodeChange[];
 }
 
-export type ConnectionRoute = Pick<ClientOptions, 'connectString' | 'tls' | 'addressMap'>;
+export type ConnectionRoute = Pick<
+  ClientOptions,
+  'connectString' | 'tls' | 'addressMap' | 'allowSharedPort'
+>;
 
 /** One connection that the user opened in this window. */
 export interface Session {
@@ -191,6 +194,16 @@ export class Sessions implements Disposable {
   }
 }
 
-function toRoute({ connectString, tls, addressMap }: ClientOptions): ConnectionRoute {
-  return { connectString, ...(tls ? { tls } : {}), ...(addressMap ? { addressMap } : {}) };
+function toRoute({
+  connectString,
+  tls,
+  addressMap,
+  allowSharedPort,
+}: ClientOptions): ConnectionRoute {
+  return {
+    connectString,
+    ...(tls ? { tls } : {}),
+    ...(addressMap ? { addressMap } : {}),
+    ...(allowSharedPort && { allowSharedPort }),
+  };
 }

@@ -7,6 +7,7 @@ import {
   createSampler,
   type Ensemble,
   type EnsembleValues,
+  requireSharedPortIfNeeded,
   withEnsemble,
 } from '../shared/ensemble';
 
@@ -37,6 +38,7 @@ export function withClientReader<T>(
   task: (reader: ClientReader, client: ZkClient, ensemble: Ensemble) => Promise<T>,
 ): Promise<T> {
   return withEnsemble(connection, values, async (client, ensemble) => {
+    requireSharedPortIfNeeded(ensemble);
     const { connectString, route } = ensemble;
     const sampler = createSampler(
       { connectString, ...route },

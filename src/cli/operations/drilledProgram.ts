@@ -4,7 +4,7 @@ import { codeOf, messageOf } from '../../base/assert';
 import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { killGroup } from '../../services/health/check/serverCommand';
-import { findCommand, isCommandMissing } from '../../zk/transport/findProgram';
+import { prepareCommand, isCommandMissing } from '../../zk/transport/findProgram';
 
 const STDERR = 2;
 
@@ -27,7 +27,7 @@ export class DrilledProgram {
     try {
       // A process group of its own lets us also end what it has started.
       const detached = process.platform !== 'win32';
-      const { program, args, options } = await findCommand(this.words);
+      const { program, args, options } = await prepareCommand(this.words);
       this.child = spawn(program, args, {
         ...options,
         detached,

@@ -35,6 +35,7 @@ import {
   createSampler,
   type Ensemble,
   ENSEMBLE_OPTIONS,
+  requireSharedPortIfNeeded,
   resolveEnsemble,
   withClient,
 } from '../shared/ensemble';
@@ -269,6 +270,7 @@ export async function withServers(
 ): Promise<number> {
   checkOptions(values);
   const found = await resolveEnsemble(connection, values);
+  requireSharedPortIfNeeded(found);
   // A session in read-only mode would hide that the quorum is lost.
   const ensemble = { ...found, clientOptions: { ...found.clientOptions, allowReadOnly: false } };
   const { connectString, route, clientOptions } = ensemble;

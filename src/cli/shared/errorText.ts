@@ -12,6 +12,7 @@ import type { ConnectFailure } from '../../zk/api/connectFailure';
 import { ZkError } from '../../zk/api/errors';
 import { describeError, describeWriteError } from '../../zk/api/errorText';
 import { describeFailure, type FailureText } from '../../zk/api/failureText';
+import { describeSharedPortRisk } from '../../zk/api/sharedPort';
 import type { SecretVariables } from '../../zk/engine/securityOptions';
 import { classifyError, CodedError, type CommandFailure } from './failure';
 
@@ -43,8 +44,8 @@ export function explainConnectError(
   const failure = 'failure' in state ? state.failure : undefined;
   const isRejected = failure?.kind === 'sshLogin' || classifyError(cause).code === 'authFailed';
   // Scripts retry after `cannotConnect`, which can't help if something must be installed first.
-  const code =
-    failure?.kind === 'needsSetup' ? 'usage' : isRejected ? 'authFailed' : 'cannotConnect';
+  const needsUser = failure?.kind === 'needsSetup' || failure?.kind === 'needsSharedPort';
+  const code = needsUser ? 'usage' : isRejected ? 'authFailed' : 'cannotConnect';
   const toError = (reason: string, advice: string): ConnectError =>
     new ConnectError(code, { kind: failure?.kind, reason, advice }, { cause });
   if (failure?.kind === 'unknownHost' && name === connectString && /^[\w-]+$/.test(name)) {
@@ -73,6 +74,9 @@ export function explainConnectError(
   return toError(l10n.t('Cannot connect: {0}.', messageOf(cause)), advice);
 }
 
+export const adviseOnSharedPort = (): string =>
+  sentences(describeSharedPortRisk(), l10n.t('To accept that, add --allow-shared-port.'));
+
 function adviseOnFailure({ kind }: ConnectFailure): string | undefined {
   switch (kind) {
     case 'unknownHost':
@@ -89,6 +93,8 @@ function adviseOnFailure({ kind }: ConnectFailure): string | undefined {
       return l10n.t('Add --tls, or check the servers behind it.');
     case 'unknownPrincipal':
       return l10n.t('Pass its principal with --kerberos=PRINCIPAL.');
+    case 'needsSharedPort':
+      return adviseOnSharedPort();
     case 'sshLogin':
       return l10n.t('Run zkw in a terminal, add your key to the agent, or open a ControlMaster.');
     default:

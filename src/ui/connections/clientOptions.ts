@@ -9,17 +9,18 @@ export type Timing = Pick<ClientOptions, 'sessionTimeoutMs' | 'requestTimeoutMs'
 
 /** Builds the client options for a profile whose file paths are absolute. */
 export function clientOptions(
-  profile: SecretScope & Pick<ConnectionProfile, 'allowReadOnly' | 'maxBuffer'>,
+  profile: SecretScope & Pick<ConnectionProfile, 'allowReadOnly' | 'allowSharedPort' | 'maxBuffer'>,
   secret: Pick<Secret, 'logins' | 'passphrase'> | undefined,
   timing: Timing,
 ): ClientOptions {
-  const { connectString, tls, addressMap, allowReadOnly, maxBuffer } = profile;
+  const { connectString, tls, addressMap, allowReadOnly, allowSharedPort, maxBuffer } = profile;
   const passphrase = secret?.passphrase;
   return {
     connectString,
     ...timing,
     ...(tls && { tls: { ...tls, ...(passphrase !== undefined && { passphrase }) } }),
     ...(addressMap && { addressMap }),
+    ...(allowSharedPort && { allowSharedPort }),
     ...(allowReadOnly !== undefined && { allowReadOnly }),
     ...(maxBuffer !== undefined && { maxBuffer }),
     ...loginOptions(profile, secret?.logins ?? []),

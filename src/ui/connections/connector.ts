@@ -117,7 +117,7 @@ export class Connector extends DisposableOwner {
     // The settings may have changed while the prompts were open.
     const now = connections.find(profile.id);
     if (!now) return;
-    if (!hasSameClientOptions(now, profile) || needsApproval(now)) return this.connect(now);
+    if (!canKeepSession(profile, now)) return this.connect(now);
 
     const options = clientOptions(resolved, secret, this.context.timing());
     const identity = describeIdentity(resolved, secret);
@@ -212,12 +212,18 @@ export class Connector extends DisposableOwner {
     const { connections, log } = this.context;
     for (const [id, before] of this.opened) {
       const now = connections.find(id);
-      if (now && hasSameClientOptions(now, before) && !needsApproval(now)) continue;
+      if (now && canKeepSession(before, now)) continue;
       log.info(`${id}: settings changed`);
       this.disconnect(id).catch((error: unknown) => log.error(`${id}: close`, error));
     }
   }
 }
+
+/** Whether a session that was opened with one version of a profile also fits its present version. */
+const canKeepSession = (before: ConnectionProfile, now: ConnectionProfile): boolean =>
+  hasSameClientOptions(now, before) &&
+  Boolean(now.allowSharedPort) === Boolean(before.allowSharedPort) &&
+  !needsApproval(now);
 
 /** Resolves once a client stops retrying, because it has connected, given up or been closed. */
 function waitWhileConnecting(client: OpenSession['client']): Promise<void> {

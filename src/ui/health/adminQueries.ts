@@ -12,7 +12,9 @@ import type { ConnectionRoute } from '../../zk/sessions';
 import type { PendingResponse } from '../shared/host/responseDocuments';
 import type { PickItem } from '../shared/prompts/prompter';
 
-export interface QueryTarget extends HostPort, Pick<ConnectionRoute, 'tls' | 'addressMap'> {
+type Route = Omit<ConnectionRoute, 'connectString'>;
+
+export interface QueryTarget extends HostPort, Route {
   readonly adminPort: number | undefined;
 }
 
@@ -62,9 +64,12 @@ export function serverQueries(): PickItem<ServerQuery>[] {
   ];
 }
 
-const routeOf = ({ tls, addressMap }: Pick<ConnectionRoute, 'tls' | 'addressMap'>) => ({
-  ...(tls ? { tls } : {}),
-  ...(addressMap ? { addressMap } : {}),
+const routeOf = ({ tls, addressMap, allowSharedPort }: Route) => ({
+  tls,
+  addressMap,
+  allowSharedPort,
+  // The user asks for each of these queries.
+  mayLogIn: true,
 });
 
 function explainAdminFailure(error: unknown): never {

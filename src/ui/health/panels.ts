@@ -35,6 +35,7 @@ import { findDocument } from '../shared/host/editors';
 import { createEditAction } from '../shared/host/fixableError';
 import { readSmallFile } from '../shared/host/readSmallFile';
 import { chooseFileToSave, saveFile } from '../shared/host/saveFile';
+import { offerSharedPortIfNeeded } from '../shared/host/sharedPortOffer';
 import { watchFile } from '../shared/host/watchFile';
 import { WebviewHost } from '../shared/host/webviewHost';
 import { hasRealServers } from '../shared/prompts/chooseSession';
@@ -250,6 +251,7 @@ export class HealthPanels {
         page.isWatched = message.isWatched;
         return controller.resume();
       case 'monitor':
+        offerSharedPortIfNeeded(requireSession(this.services, connectionId));
         return this.getSampler(connectionId)?.include(message.address);
       case 'scan':
         return controller.scan.start();

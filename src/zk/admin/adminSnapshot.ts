@@ -11,7 +11,10 @@ import { classifyFailure } from '../transport/classifyFailure';
 import { dial, type DialOptions } from '../transport/dial';
 import { readStream, requestOn } from './serverExchange';
 
-export interface SnapshotOptions extends Pick<DialOptions, 'tls' | 'addressMap' | 'signal'> {
+export interface SnapshotOptions extends Pick<
+  DialOptions,
+  'tls' | 'addressMap' | 'allowSharedPort' | 'signal'
+> {
   /**
    * The Authorization header, such as `digest ann:secret`. With `ip`, the server authorizes by
    * client address.
@@ -40,7 +43,7 @@ export async function saveSnapshot(
   { authorization, onBytes, signal, tls, ...dialOptions }: SnapshotOptions,
 ): Promise<void> {
   const address = formatHost(server);
-  const plain = { ...dialOptions, signal, timeoutMs: CONNECT_MS };
+  const plain = { ...dialOptions, signal, timeoutMs: CONNECT_MS, mayLogIn: true };
   const socket = await dial(server, { ...plain, ...(tls && { tls }) })
     .catch((cause: unknown) => {
       if (classifyFailure(address, cause).kind !== 'speaksNoTls') throw cause;

@@ -65,6 +65,8 @@ export interface ClientOptions {
    * Maps a `host:port` to the address to dial instead, for servers behind containers or tunnels.
    */
   readonly addressMap?: Readonly<Record<string, string>>;
+  /** Whether a tunnel may open a port that other local users can connect to. */
+  readonly allowSharedPort?: boolean;
   /**
    * The servers' `jute.maxbuffer` in bytes, if it isn't the default. A server drops the connection
    * on a larger request, so the client sends none.

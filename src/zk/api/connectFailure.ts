@@ -19,7 +19,9 @@
  * - `noTicket`: the user's Kerberos ticket is missing or expired
  * - `unknownPrincipal`: the KDC does not know the server's principal
  * - `needsSetup`: something must be installed, converted or corrected on this machine first
+ * - `needsSharedPort`: the tunnel needs a port that other local users can reach, which isn't allowed
  * - `sshLogin`: the SSH login was denied or canceled, or needs an answer; only the user retries it
+ * - `kubectlSignIn`: kubectl's credential plugin has failed or is waiting, or the cluster is silent
  * - `other`: see the message
  */
 export type ConnectFailure = {
@@ -52,7 +54,9 @@ export type ConnectFailure = {
         | 'hungUp'
         | 'noTicket'
         | 'unknownPrincipal'
+        | 'needsSharedPort'
         | 'sshLogin'
+        | 'kubectlSignIn'
         | 'other';
     }
   | { readonly kind: 'otherName'; readonly names: readonly string[] }

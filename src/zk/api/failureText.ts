@@ -2,8 +2,11 @@ import { bareHost, withoutPort } from '../../base/hosts';
 import * as l10n from '../../base/l10n';
 import { displayName } from '../../domain/znodes/displayName';
 import type { ConnectFailure } from './connectFailure';
+import { describeSharedPortRisk } from './sharedPort';
 
 const MAX_NAMES = 3;
+/** Enough for a program's last lines, which may hold a link to sign in. */
+const MAX_QUOTE_CHARS = 1_200;
 
 /** One sentence on why a connection failed, and one on what to try. */
 export interface FailureText {
@@ -150,11 +153,20 @@ export function describeFailure(failure: ConnectFailure): FailureText {
         reason: message,
         advice: l10n.t('The login is not retried until you connect again.'),
       };
+    case 'kubectlSignIn':
+      return {
+        reason: l10n.t('{0}.', displayName(message.replace(/[.。]$/, ''), MAX_QUOTE_CHARS)),
+        advice: l10n.t(
+          'Run kubectl in a terminal, to sign in or to check that the cluster answers.',
+        ),
+      };
+    case 'needsSharedPort':
+      return { reason: message, advice: describeSharedPortRisk() };
     case 'needsSetup':
       return { reason: failure.reason, advice: failure.remedy };
     case 'other':
       return {
-        reason: l10n.t('{0}.', displayName(message.replace(/[.。]$/, ''))),
+        reason: l10n.t('{0}.', displayName(message.replace(/[.。]$/, ''), MAX_QUOTE_CHARS)),
         advice: l10n.t('Check the address and the connection settings.'),
       };
   }

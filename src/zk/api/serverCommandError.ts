@@ -2,7 +2,7 @@
  * Why a four-letter word or AdminServer command failed:
  *
  * - `Forbidden`: the command is not read-only, so it was not sent
- * - `NotAsked`: the server's address is not allowed, so it was not contacted
+ * - `NotAsked`: the server's address or its tunnel's port is not allowed, so it was not contacted
  * - `ConnectionFailed`: connection refused or reset, unknown host, or TLS failure
  * - `Timeout`: the full reply did not arrive in time
  * - `TooLarge`: the reply exceeds the size limit

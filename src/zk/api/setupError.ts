@@ -44,3 +44,19 @@ export class UnknownServer extends UserError {
 export class SshLoginStopped extends UserError {
   override readonly name = 'SshLoginStopped';
 }
+
+/** kubectl's credential plugin has failed or is waiting, or the cluster doesn't answer at all. */
+export class KubectlSignInFailed extends UserError {
+  override readonly name = 'KubectlSignInFailed';
+}
+
+/** A pod's node could not connect to the server. It says so only after the stream to the pod has opened. */
+export class PodPortError extends UserError {
+  override readonly name = 'PodPortError';
+  readonly code: string | undefined;
+
+  constructor(report: string) {
+    super(l10n.t('the pod’s node reports: {0}', report));
+    this.code = /connection refused/i.test(report) ? 'ECONNREFUSED' : undefined;
+  }
+}

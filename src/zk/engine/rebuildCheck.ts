@@ -71,8 +71,9 @@ async function commitNothing(
   settings: SessionSettings,
   signal: AbortSignal,
 ): Promise<bigint> {
-  const { connectTimeoutMs, sessionTimeoutMs, tls, addressMap } = settings;
-  const socket = await dial(host, { timeoutMs: connectTimeoutMs, signal, tls, addressMap });
+  const { connectTimeoutMs, sessionTimeoutMs, tls, addressMap, allowSharedPort } = settings;
+  const route = { tls, addressMap, allowSharedPort, mayLogIn: true };
+  const socket = await dial(host, { timeoutMs: connectTimeoutMs, signal, ...route });
 
   let zxid = 0n;
   const owner: LinkOwner = {

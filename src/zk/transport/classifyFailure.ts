@@ -1,7 +1,14 @@
 import { messageOf } from '../../base/assert';
 import * as l10n from '../../base/l10n';
 import type { ConnectFailure, PlainFailureKind } from '../api/connectFailure';
-import { NoTicket, SetupError, SshLoginStopped, UnknownServer } from '../api/setupError';
+import {
+  KubectlSignInFailed,
+  NoTicket,
+  SetupError,
+  SshLoginStopped,
+  UnknownServer,
+} from '../api/setupError';
+import { SharedPortNeeded } from '../api/sharedPort';
 import { UnexpectedTlsError } from '../wire/frames';
 import { MappedPortClosed, TOO_MANY_CONNECTIONS } from './dial';
 import { UNTRUSTED } from './tlsErrors';
@@ -51,6 +58,14 @@ export function classifyFailure(server: string, error: unknown): ConnectFailure 
   if (error instanceof NoTicket) return { server, message, kind: 'noTicket' };
   if (error instanceof UnknownServer) return { server, message, kind: 'unknownPrincipal' };
   if (error instanceof SshLoginStopped) return { server, message: error.message, kind: 'sshLogin' };
+  if (error instanceof KubectlSignInFailed) {
+    return { server, message: error.message, kind: 'kubectlSignIn' };
+  }
+
+  if (error instanceof SharedPortNeeded) {
+    return { server, message: error.message, kind: 'needsSharedPort' };
+  }
+
   if (error instanceof MappedPortClosed) {
     return { server, message, kind: 'refused', mappedTo: error.address };
   }

@@ -41,7 +41,7 @@ interface Command {
  * Like `findProgram`, but also accepts a batch file on Windows, such as `npm` or `.\gradlew`.
  * @throws UserError if cmd.exe, which runs batch files, would change one of the words
  */
-export async function findCommand(
+export async function prepareCommand(
   [name = '', ...args]: readonly string[],
   platform = process.platform,
 ): Promise<Command> {

@@ -5,6 +5,7 @@
 
 import { Duplex } from 'node:stream';
 import { constants, deflateRawSync } from 'node:zlib';
+import { PodPortError } from '../api/setupError';
 
 const ERROR_STREAM = 1;
 const DATA_STREAM = 3;
@@ -17,11 +18,23 @@ const MAX_FRAME_BYTES = 0xff_ffff;
 /** All header blocks form one zlib stream, which begins with this. */
 const ZLIB_HEAD = Buffer.from([0x78, 0x9c]);
 const NOTHING = Buffer.alloc(0);
+const MAX_ERROR_CHARS = 1_000;
+/** A node ends the data before it reports why. This is how long that report may take. */
+const ERROR_WAIT_MS = 1_000;
+/** How a node reports that the server has hung up, which is an ordinary end. */
+const HANG_UP = /connection reset by peer|broken pipe/i;
 
-/** The bytes to and from one port of a pod. If nothing listens there, it ends at once, as with kubectl. */
+/**
+ * The bytes to and from one port of a pod. If the node can't connect to that port, the stream fails with
+ * a `PodPortError`.
+ */
 export class PodStream extends Duplex {
   private unread: Buffer = NOTHING;
-  private hasEnded = false;
+  /** `silent` lasts until the pod's first byte. If it ends instead, we are `awaitingError`. */
+  private phase: 'silent' | 'flowing' | 'awaitingError' | 'ended' = 'silent';
+  private errorText = '';
+  private isErrorComplete = false;
+  private errorTimer: ReturnType<typeof setTimeout> | undefined;
 
   /** @param socket a connection to the pod's `portforward` resource, upgraded to SPDY */
   constructor(
@@ -56,6 +69,7 @@ export class PodStream extends Duplex {
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    clearTimeout(this.errorTimer);
     this.socket.destroy();
     done(error);
   }
@@ -79,18 +93,40 @@ export class PodStream extends Duplex {
 
     const isReset =
       type === CONTROL.reset && whole.subarray(HEAD_BYTES).indexOf(word(DATA_STREAM)) === 0;
-    if (isReset) this.finishReading();
+    if (isReset) this.onEndOfData();
   }
 
   private onData(stream: number, flags: number, data: Buffer): void {
-    if (stream !== DATA_STREAM || this.hasEnded) return;
-    if (data.length > 0 && !this.push(data)) this.socket.pause();
-    if (flags & FIN) this.finishReading();
+    if (stream === ERROR_STREAM) return this.onErrorData(flags, data);
+    if (stream !== DATA_STREAM || this.phase === 'awaitingError' || this.phase === 'ended') return;
+    if (data.length > 0) {
+      this.phase = 'flowing';
+      if (!this.push(data)) this.socket.pause();
+    }
+
+    if (flags & FIN) this.onEndOfData();
+  }
+
+  private onErrorData(flags: number, data: Buffer): void {
+    this.errorText = (this.errorText + data.toString()).slice(0, MAX_ERROR_CHARS);
+    this.isErrorComplete ||= (flags & FIN) !== 0;
+    if (this.isErrorComplete && this.phase === 'awaitingError') this.finishReading();
+  }
+
+  private onEndOfData(): void {
+    if (this.phase === 'awaitingError') return;
+    if (this.phase !== 'silent' || this.isErrorComplete) return this.finishReading();
+    this.phase = 'awaitingError';
+    this.errorTimer = setTimeout(() => this.finishReading(), ERROR_WAIT_MS);
   }
 
   private finishReading(): void {
-    if (!this.hasEnded) this.push(null);
-    this.hasEnded = true;
+    const { phase, errorText } = this;
+    this.phase = 'ended';
+    clearTimeout(this.errorTimer);
+    if (phase === 'ended') return;
+    if (phase === 'flowing' || errorText === '' || HANG_UP.test(errorText)) this.push(null);
+    else this.destroy(new PodPortError(errorText.trim()));
   }
 }
 

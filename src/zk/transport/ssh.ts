@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import { lstat } from 'node:fs/promises';
-import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { type AddressInfo, createServer } from 'node:net';
 import { dirname } from 'node:path';
 import type { Interface } from 'node:readline';
+import type { Duplex } from 'node:stream';
 import { getEnvironmentData, isMainThread, setEnvironmentData } from 'node:worker_threads';
 import { abortable } from '../../base/async';
 import * as l10n from '../../base/l10n';
@@ -11,6 +12,7 @@ import type { HostPort } from '../api/connectString';
 import { openAskpass } from './askpass';
 import { type SshAsker, SshLogin } from './sshLogin';
 import { connectThroughMaster, findSshMaster } from './sshMaster';
+import { connectThroughStdio } from './sshStdio';
 import { getTunnel, preparePrivateSocket, type TunnelLaunch } from './tunnel';
 
 /**
@@ -19,15 +21,10 @@ import { getTunnel, preparePrivateSocket, type TunnelLaunch } from './tunnel';
  */
 const OPTIONS = ['ExitOnForwardFailure=no', 'NumberOfPasswordPrompts=1', 'ServerAliveInterval=15'];
 
-/** Where `ssh -D` listens. Other local users can use a TCP port, but not our Unix socket. */
-type ListenerKind = 'socket' | 'port';
-
 /** The `ssh` arguments that open a SOCKS listener, and how to wait for it. */
 type SocksListener = Omit<TunnelLaunch, 'command'> & { readonly args: readonly string[] };
 
 const LOOPBACK = '127.0.0.1';
-
-const DEFAULT_LISTENER = process.platform === 'win32' ? 'port' : 'socket';
 
 const logins = new Map<string, SshLogin>();
 
@@ -43,8 +40,11 @@ export async function logInToSsh(
   asker: SshAsker,
   { signal, onMessage }: { signal?: AbortSignal; onMessage?: (line: string) => void } = {},
 ): Promise<void> {
-  const { login, tunnel } = getGateway(host, DEFAULT_LISTENER);
   allowSshLogin(host);
+  // Windows has no prompts, so there the first connection logs in.
+  if (process.platform === 'win32') return;
+
+  const { login, tunnel } = getGateway(host);
   login.asker = asker;
   login.onMessage = onMessage;
   try {
@@ -67,23 +67,22 @@ export function allowSshLogin(host: string): void {
 
 /**
  * Connects to a server through an SSH host. Runs the user's own `ssh` as a SOCKS proxy, so their
- * keys, agent, jump hosts and config all apply. Rejects with ssh's error message.
+ * keys, agent, jump hosts and config all apply. On Windows, that proxy is a shared port. Rejects with
+ * ssh's error message.
  * @param host `ssh://user@host:port`
  * @param timeoutMs how long the server has to accept the connection after ssh has logged in
- * @param listenerKind defaults to a port on Windows, where Node.js cannot connect to Unix sockets
  */
 export async function connectThroughSsh(
   host: string,
   target: HostPort,
   timeoutMs: number,
   signal: AbortSignal,
-  listenerKind: ListenerKind = DEFAULT_LISTENER,
-): Promise<Socket> {
+): Promise<Duplex> {
   const { openSocks } = await import('./socks');
   const path = await findMainThreadSocket(host);
   if (path !== undefined) return openSocks({ path }, target, timeoutMs, signal);
 
-  const { login, tunnel } = getGateway(host, listenerKind);
+  const { login, tunnel } = getGateway(host);
   const controlPath = tunnel.isActive || login.stopped ? undefined : await findSshMaster(host);
   if (controlPath !== undefined) {
     return connectThroughMaster({ host, controlPath }, target, timeoutMs, signal);
@@ -97,6 +96,14 @@ export async function connectThroughSsh(
     });
 }
 
+/** Like `connectThroughSsh`, but with a login of its own instead of a proxy. */
+export const connectWithOwnLogin = (
+  host: string,
+  target: HostPort,
+  timeoutMs: number,
+  signal: AbortSignal,
+): Promise<Duplex> => connectThroughStdio(getLogin(host), target, timeoutMs, signal);
+
 /** A worker, such as the load test, can't prompt, so it uses the tunnel that the user logged in to. */
 async function findMainThreadSocket(host: string): Promise<string | undefined> {
   const path = isMainThread ? undefined : getEnvironmentData(host);
@@ -107,24 +114,25 @@ async function findMainThreadSocket(host: string): Promise<string | undefined> {
   return folder && folder.uid === process.getuid?.() ? path : undefined;
 }
 
-function getGateway(host: string, listenerKind: ListenerKind) {
+function getLogin(host: string): SshLogin {
   const login = logins.get(host) ?? new SshLogin(host);
   logins.set(host, login);
+  return login;
+}
+
+function getGateway(host: string) {
+  const login = getLogin(host);
   const tunnel = getTunnel({
     name: l10n.t('SSH to {0}', host),
-    prepare: () => prepareLaunch(host, login, listenerKind),
+    prepare: () => prepareLaunch(host, login),
     answeredAt: () => login.answeredAt,
   });
   return { login, tunnel };
 }
 
-async function prepareLaunch(
-  host: string,
-  login: SshLogin,
-  listenerKind: ListenerKind,
-): Promise<TunnelLaunch> {
+async function prepareLaunch(host: string, login: SshLogin): Promise<TunnelLaunch> {
   login.begin();
-  const { args, ...listener } = await prepareListener(listenerKind);
+  const { args, ...listener } = await prepareListener();
   const folder = listener.temporaryFolder;
   // Windows has no such folder, and no prompts: its relay would be a batch file, and cmd.exe would
   // run commands that a server puts in its question.
@@ -152,9 +160,9 @@ async function prepareLaunch(
   };
 }
 
-/** Reserves a socket path or port for the SOCKS listener of one `ssh` process. */
-function prepareListener(kind: ListenerKind): Promise<SocksListener> {
-  return kind === 'socket' ? prepareSocket() : preparePort();
+/** Reserves a socket path for one `ssh` process, or a port on Windows, which has no such sockets. */
+function prepareListener(): Promise<SocksListener> {
+  return process.platform === 'win32' ? preparePort() : prepareSocket();
 }
 
 async function prepareSocket(): Promise<SocksListener> {

@@ -42,7 +42,7 @@ export class SshLogin {
   answeredAt: number | undefined;
   private readonly asked = new Set<string>();
 
-  constructor(private readonly host: string) {}
+  constructor(readonly host: string) {}
 
   /** Forgets the previous attempt. */
   begin(): void {

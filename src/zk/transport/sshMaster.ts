@@ -9,10 +9,10 @@ import { promisify } from 'node:util';
 import { errorWithCode } from '../../base/assert';
 import { abortable, raceTimeout } from '../../base/async';
 import * as l10n from '../../base/l10n';
-import { UserError } from '../../base/userError';
 import { formatHost, type HostPort } from '../api/connectString';
 import { findProgram } from './findProgram';
 import { readOutputLines } from './limitedInput';
+import { isSafeToForward, unreachableError } from './sshStdio';
 
 const CHECK_MS = 5_000;
 /** If the master has just ended, the failing proxy keeps ssh from logging in by itself. */
@@ -44,9 +44,8 @@ export async function connectThroughMaster(
   signal: AbortSignal,
 ): Promise<Socket> {
   const address = formatHost(target);
-  const unreachable = new UserError(l10n.t('{0} cannot be reached from the SSH host', address));
-  // Servers supply host names, in which ssh would expand variables and accept socket paths.
-  if (!/^[\w.:-]+$/.test(target.host)) throw unreachable;
+  const unreachable = unreachableError(target);
+  if (!isSafeToForward(target)) throw unreachable;
 
   const args = ['-v', '-S', controlPath, ...OPTIONS, '-W', address, '--', host];
   // Node.js makes only the extra pipes two-way sockets.

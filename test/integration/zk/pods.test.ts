@@ -99,7 +99,7 @@ it('uses a renewed token at the next attempt', async () => {
 it('reaches a pod through a private socket, and opens no port', async () => {
   expect(await askPod('zk-0')).toContain('Mode: standalone');
   const running = await kubectls();
-  expect(running).toEqual([expect.stringContaining(' proxy --unix-socket=')]);
+  expect(running).toEqual([expect.stringMatching(/ proxy .*--unix-socket=/)]);
   const [, socket = ''] = /--unix-socket=(\S+)/.exec(running.join()) ?? [];
   expect((await stat(dirname(socket))).mode & 0o777).toBe(0o700);
 });
@@ -156,7 +156,12 @@ it("reports kubectl's error", async () => {
   expect(String(await errorOf(client.connect()))).toContain('pods "zk-9" not found');
 });
 
-it('forwards a port if a gateway refuses the protocol of the private route', async () => {
-  expect(await askPod('gated-0')).toContain('Mode: standalone');
+it('forwards a port, with consent, if a gateway refuses the protocol of the private route', async () => {
+  const { client } = newClient('gated-0.zk-headless:2181', REACH);
+  expect(String(await errorOf(client.connect()))).toMatch(/Upgrade request required.*shared port/);
+  expect(await kubectls()).not.toContainEqual(expect.stringContaining(' port-forward '));
+
+  const allowed = { ...REACH, allowSharedPort: true };
+  expect(await sendFourLetterWord('gated-0', 2181, 'srvr', allowed)).toContain('Mode: standalone');
   expect(await kubectls()).toContainEqual(expect.stringContaining(' port-forward '));
 });

@@ -7,10 +7,11 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { sendFourLetterWord } from '../../../src/zk/admin/fourLetterWords';
 import { connectThroughSsh } from '../../../src/zk/transport/ssh';
 import { startSshServers } from '../../tools/access/ssh.mjs';
+import { pretendToBeWindows } from '../../tools/access/tunnelPorts';
 import { saveConnections } from '../../tools/zkw/savedConnections';
 import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
@@ -136,11 +137,12 @@ it.each(['long'.repeat(30), 'a:b ${c} %d'])('works with the temporary folder %s'
   expect((await stat(socket)).isSocket()).toBe(true);
 });
 
-describe('with a TCP port, as on Windows', () => {
+describe('with a shared port, as on Windows', () => {
+  beforeEach(pretendToBeWindows);
   const { signal } = new AbortController();
   async function askServer(host: string): Promise<string> {
     const target = { host: '127.0.0.1', port: server.port };
-    const socket = await connectThroughSsh(`ssh://${host}`, target, 10_000, signal, 'port');
+    const socket = await connectThroughSsh(`ssh://${host}`, target, 10_000, signal);
     socket.write('srvr');
     return text(socket);
   }

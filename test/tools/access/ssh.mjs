@@ -5,7 +5,16 @@
  */
 
 import { execFile, spawn, spawnSync } from 'node:child_process';
-import { chmod, copyFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import {
+  chmod,
+  copyFile,
+  mkdir,
+  mkdtemp,
+  readFile,
+  rm,
+  symlink,
+  writeFile,
+} from 'node:fs/promises';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -181,6 +190,7 @@ Host forwarding
   const { stdout } = await run('sh', ['-c', 'command -v ssh']);
   await writeFile(file('bin/ssh'), `#!/bin/sh\nexec ${stdout.trim()} -F ${file('config')} "$@"\n`);
   await chmod(file('bin/ssh'), 0o755);
+  await symlink(file('bin/ssh'), file('bin/ssh.exe')); // for tests that pretend to be Windows
   const path = process.env['PATH'];
   process.env['PATH'] = `${file('bin')}:${path}`;
   const stop = async () => {

@@ -57,6 +57,8 @@ export interface ConnectionProfile {
   /** Absent if TLS is off. */
   readonly tls?: TlsSettings;
   readonly addressMap?: AddressMap;
+  /** Whether its tunnel may open a port that other local users can connect to. */
+  readonly allowSharedPort?: boolean;
   /**
    * Whether to accept a read-only server that has lost its quorum, until a read-write server is
    * found.

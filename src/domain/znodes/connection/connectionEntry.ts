@@ -45,6 +45,7 @@ export const connectionField = (origin: ConnectionProfile['origin']) =>
       serverPrincipal: optional(text('', { ...LONG, rule: PRINCIPAL })),
       tls: optional(tlsField(origin)),
       addressMap: optional(ADDRESS_MAP_FIELD),
+      allowSharedPort: optional(flag('')),
       allowReadOnly: optional(flag('')),
       maxBuffer: optional(integer('', { min: DEFAULT_MAX_BUFFER, max: MAX_MAX_BUFFER })),
       adminPort: optional(integer('', { min: 1, max: 65_535 })),

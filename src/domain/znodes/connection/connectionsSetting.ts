@@ -114,6 +114,7 @@ export function withProfile(raw: unknown, profile: ConnectionProfile): unknown[]
     ...(serverPrincipal !== undefined && { serverPrincipal }),
     ...(tls && { tls: withTls(tlsBefore, tls) }),
     addressMap, // undefined removes it
+    allowSharedPort: profile.allowSharedPort,
     prometheus: profile.prometheus,
     ...(allowReadOnly !== undefined && { allowReadOnly }),
     ...(profile.maxBuffer !== undefined && { maxBuffer: profile.maxBuffer }),

@@ -34,6 +34,7 @@ export const WORKSPACE_RULES = {
   folder: 'free',
   color: 'free',
   keepUndo: 'never',
+  allowSharedPort: 'never',
   prometheus: 'never',
   adminPort: 'never',
   restartCommand: 'never',

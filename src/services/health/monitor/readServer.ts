@@ -127,7 +127,7 @@ function classifyFailure(
 }
 
 export function exchangeOptions(options: ReadOptions): ServerCommandOptions {
-  const { timeoutMs, signal, tls, addressMap, isAllowed } = options;
+  const { timeoutMs, signal, tls, addressMap, allowSharedPort, isAllowed } = options;
   return {
     timeoutMs,
     maxBytes: MAX_BYTES,
@@ -135,6 +135,7 @@ export function exchangeOptions(options: ReadOptions): ServerCommandOptions {
     ...(signal && { signal }),
     ...(tls && { tls }),
     ...(addressMap && { addressMap }),
+    ...(allowSharedPort && { allowSharedPort }),
   };
 }
 

@@ -23,7 +23,10 @@ const PRIVATE_RANGES = [
 const LOOKUP_MS = 2_000;
 
 /** How to reach an ensemble's servers, and which hosts may be contacted. */
-export interface EnsembleRoute extends Pick<ConnectionRoute, 'tls' | 'addressMap'> {
+export interface EnsembleRoute extends Pick<
+  ConnectionRoute,
+  'tls' | 'addressMap' | 'allowSharedPort'
+> {
   /** See `TrustedHosts`. */
   readonly isAllowed: TrustedHosts['has'];
 }

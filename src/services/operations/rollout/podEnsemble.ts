@@ -32,7 +32,7 @@ export interface PodSlot {
 }
 
 /**
- * Returns the group that a connection reaches through `kubectl port-forward`, or undefined for any
+ * Returns the group that a connection reaches through kubectl, or undefined for any
  * other connection. Every server that we observe is then a pod in this context and namespace, which
  * is the proof that we delete the right pods. The same names in another cluster would not be.
  */

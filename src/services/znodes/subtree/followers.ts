@@ -19,7 +19,7 @@ const isFollower = ({ mode }: { readonly mode: string }): boolean =>
  */
 export const findReadServer = (
   hosts: readonly HostPort[],
-  route: Pick<ServerCommandOptions, 'tls' | 'addressMap'>,
+  route: Pick<ServerCommandOptions, 'tls' | 'addressMap' | 'allowSharedPort'>,
 ) => findServer(hosts, { ...route, timeoutMs: ROLE_TIMEOUT_MS }, isFollower);
 
 /**

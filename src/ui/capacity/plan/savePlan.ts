@@ -9,6 +9,7 @@ import { parseConnectString } from '../../../zk/api/connectString';
 import { RateLimiter } from '../../../zk/api/rateLimiter';
 import { continueWithoutQuickInput } from '../../shared/host/commandContext';
 import { chooseFileToSave, saveFile } from '../../shared/host/saveFile';
+import { offerSharedPortIfNeeded } from '../../shared/host/sharedPortOffer';
 import { readConnectionHistory } from '../../shared/host/usageHistory';
 import { Canceled } from '../../shared/prompts/prompter';
 import type { Services } from '../../shared/services';
@@ -27,6 +28,7 @@ export async function savePlan(services: Services, connectionId: string): Promis
   const sampler = (await services.samplers.get()).of(connectionId);
   const { client, options } = requireSession(services, connectionId);
   if (!sampler) return;
+  offerSharedPortIfNeeded({ id: connectionId, options });
 
   const profile = connections.find(connectionId);
   const name = profile?.name ?? connectionId;

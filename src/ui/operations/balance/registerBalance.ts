@@ -4,6 +4,7 @@ import { inBackground } from '../../shared/host/commandContext';
 import { registerCommands } from '../../shared/host/commands';
 import { Commands } from '../../shared/host/contributions';
 import { reconnectIfNeeded } from '../../shared/host/reconnect';
+import { offerSharedPortIfNeeded } from '../../shared/host/sharedPortOffer';
 import { chooseSession } from '../../shared/prompts/chooseSession';
 import type { Services } from '../../shared/services';
 
@@ -19,6 +20,7 @@ export function registerBalance(services: Services): Disposable {
     const session = await chooseSession(services, row?.connectionId);
     const sampler = session && (await samplers.get()).of(session.id);
     if (!session || !sampler) return;
+    offerSharedPortIfNeeded(session);
     await reconnectIfNeeded(services.sessions, session.id);
     const { ClientReader } = await import('../../../services/operations/balance/clientReader');
     const { rebalanceClients } = await import('./rebalanceClients');

@@ -11,6 +11,7 @@ import { continueWithoutQuickInput, inBackground } from '../../shared/host/comma
 import { Commands } from '../../shared/host/contributions';
 import { createEditAction } from '../../shared/host/fixableError';
 import { reconnectIfNeeded } from '../../shared/host/reconnect';
+import { offerSharedPortIfNeeded } from '../../shared/host/sharedPortOffer';
 import { chooseRealSession, chooseSession } from '../../shared/prompts/chooseSession';
 import type { Services } from '../../shared/services';
 import { requireWritable } from '../../shared/znodes/target';
@@ -66,6 +67,7 @@ export async function startRollout(services: Services, choices: RolloutChoices):
   if (!session || !sampler) return;
   if (isRunning(services, session.id)) return showHealth(session.id);
 
+  offerSharedPortIfNeeded(session);
   await reconnectIfNeeded(services.sessions, session.id);
   const setup = await setUpRollout(services, session, sampler, isResize);
   const rollout = await prepareRollout(setup, choices);

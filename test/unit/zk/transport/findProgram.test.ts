@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join, relative } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { findCommand, findProgram } from '../../../../src/zk/transport/findProgram';
+import { prepareCommand, findProgram } from '../../../../src/zk/transport/findProgram';
 
 it('looks for a Windows program only in the absolute folders of PATH', async () => {
   const root = await mkdtemp(join(tmpdir(), 'zkw-path-'));
@@ -38,7 +38,7 @@ it('starts a batch file through cmd.exe, unless that would change an argument', 
 
   vi.stubEnv('PATH', bin);
   onTestFinished(() => void vi.unstubAllEnvs());
-  const find = (...words: string[]) => findCommand(words, 'win32');
+  const find = (...words: string[]) => prepareCommand(words, 'win32');
   expect(await find('npm', 'start', '127.0.0.1:2181', 'a&b ^c', '', 'd e\\')).toEqual({
     program: join(bin, 'cmd.exe'),
     args: [
@@ -60,7 +60,7 @@ it('starts a batch file through cmd.exe, unless that would change an argument', 
 it('is used wherever a program is started', () => {
   const others = readdirSync('src', { recursive: true, encoding: 'utf8' }).filter((file) => {
     const code = file.endsWith('.ts') ? readFileSync(join('src', file), 'utf8') : '';
-    return code.includes('child_process') && !/await find(Program|Command)\(/.test(code);
+    return code.includes('child_process') && !/await (findProgram|prepareCommand)\(/.test(code);
   });
   expect(others).toEqual([]);
 });

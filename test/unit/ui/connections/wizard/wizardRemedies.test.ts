@@ -62,6 +62,34 @@ describe('a failed connection test', () => {
     expect(result).toMatchObject({ test: 'passed', answers: { addressMap } });
   });
 
+  it('offers a shared port, and keeps that choice only for the same gateway', async () => {
+    const throughSsh = (host: string) => [{ press: 'Through SSH Host…' }, { type: host }];
+    const { tested, result } = await run({
+      answers: [
+        ADDRESS,
+        ...throughSsh('a'),
+        { press: 'Open Shared Port' },
+        ...throughSsh('b'),
+        { press: 'Open Shared Port' },
+      ],
+      outcomes: [
+        refused('unknownHost'),
+        refused('needsSharedPort'),
+        refused('other'),
+        refused('needsSharedPort'),
+        CONNECTED,
+      ],
+    });
+    expect(tested.map(({ allowSharedPort }) => allowSharedPort ?? false)).toEqual([
+      false,
+      false,
+      true,
+      false,
+      true,
+    ]);
+    expect(result).toMatchObject({ test: 'passed', answers: { allowSharedPort: true } });
+  });
+
   it('offers another try first after a denied SSH login', async () => {
     const { user } = await run({
       answers: [ADDRESS, { press: 'Try Again' }],
