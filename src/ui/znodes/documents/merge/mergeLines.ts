@@ -2,6 +2,7 @@ import { splitAtLf } from '../../../../base/lines';
 import { passesParser } from './checkMerge';
 import { markDifferences } from './markDifferences';
 import { proposeMerge } from './proposeMerge';
+import { repeatsName } from './repeatedNames';
 import { pickChanged, type Merged } from './versions';
 
 export interface MergeInput {
@@ -13,7 +14,7 @@ export interface MergeInput {
 
 /**
  * Merges another client's changes with the user's. Indentation proposes a result, and a real parser
- * checks it. If the parser disagrees, every difference is a conflict.
+ * checks it. If the parser disagrees, or a name would be set twice, every difference is a conflict.
  */
 export function mergeLines({ base, mine, theirs }: MergeInput): Merged {
   const sides = { mine: splitAtLf(mine), theirs: splitAtLf(theirs) };
@@ -24,5 +25,6 @@ export function mergeLines({ base, mine, theirs }: MergeInput): Merged {
   if (changed) return changed;
 
   const proposal = proposeMerge(versions);
-  return passesParser(versions, proposal) ? proposal : markDifferences(sides);
+  const isSound = passesParser(versions, proposal) && !repeatsName(versions, proposal);
+  return isSound ? proposal : markDifferences(sides);
 }

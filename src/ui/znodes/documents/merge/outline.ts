@@ -35,6 +35,7 @@ export interface Outline {
 
 const QUOTED_KEY = /^(["'])(.*?)\1\s*[=:]/;
 const PLAIN_KEY = /^([\w.$/@][^\s=:]*)\s*(?:=|:(?:\s|$))/;
+const SHELL_DECLARATION = /^\s*(?:export|declare|readonly|local)\s[^=]*=/;
 const ELEMENT = /^(?:<\w[^>]*|\w[^{]*\{$)/;
 
 export const isCommentOrBlank = (line: string): boolean =>
@@ -133,7 +134,8 @@ export const splitEntry = (entry: Entry | undefined): TextLines => entry?.text.s
 export function listFields({ text, line, body }: Entry): string[] {
   const fields = text.split(/[\n,{}]/).map((field) => field.replace(/^[\s-]+/, '').trimEnd());
   // A line such as `timeout 5` may be a setting, whose key is its first word.
-  const firstWord = body.length === 0 ? /^\s*(\w[^\s:]*)/.exec(line)?.[1] : undefined;
+  const hasKeyFirst = body.length === 0 && !SHELL_DECLARATION.test(line);
+  const firstWord = hasKeyFirst ? /^\s*(\w[^\s:]*)/.exec(line)?.[1] : undefined;
   // TOML's lists share one level, so each field says which list it is in.
   const list = isHeading(line) ? line : '';
   return [...fields, firstWord ?? ''].filter((field) => field !== '').map((field) => list + field);
