@@ -20,7 +20,8 @@ export interface LogMessage {
    * `&`, which must all occur in one entry, including its stack trace. Case is ignored. One
    * that starts with `?` means nothing without a sign of ZooKeeper in its entry, like a network error.
    * One that starts with `!` is a fault of any program, and gets this cause and remedy only in a
-   * server's log.
+   * server's log. Don't list a phrase that only wraps other errors, unless the message is a `symptom`
+   * or its title holds for all of them.
    */
   readonly phrases: string;
   readonly title: string;

@@ -79,10 +79,18 @@ export const QUOTING_MESSAGES: readonly LogMessage[] = [
     rule: 'optional-feature',
     kind: 'noise',
     phrases: `Unable to load jetty | Unable to register log4j JMX | Log4j 1.2 jmx support not found
-      Will not attempt to authenticate using SASL & Unable to locate a login configuration
-      Invalid config event received`,
+      Will not attempt to authenticate using SASL & Unable to locate a login configuration`,
     title: l10n.t('An optional feature is off'),
     cause: l10n.t('ZooKeeper works without it.'),
+  },
+  {
+    rule: 'optional-feature',
+    kind: 'noise',
+    phrases: 'Invalid config event received',
+    title: l10n.t('Curator found no client addresses in the server.N lines'),
+    cause: l10n.t(
+      'It keeps using its own connect string. That matters only if clients should follow a reconfiguration.',
+    ),
   },
   // A real client's failure has its own line, just before the one about the connection.
   {

@@ -18,7 +18,43 @@ const OUT_OF_MEMORY = 'ERROR java.lang.OutOfMemoryError: Java heap space';
 const refused = (ago: number): string =>
   `${ago} INFO Refusing session request as it has seen zxid 0x9`;
 
+describe('a phrase with several causes', () => {
+  const BOOT = 'java.io.IOException: Cannot boot MetricsProvider org.example.Provider';
+  const FACTORY = "java.io.IOException: Couldn't instantiate org.apache.zookeeper.server.Factory";
+  const PORT = 'java.net.BindException: Address already in use';
+  const CLASS = 'java.lang.ClassNotFoundException: org.example.Provider';
+  const KEYS = 'java.io.IOException: keystore password was incorrect';
+
+  it.each([BOOT, FACTORY])('is explained by the exception inside it: %s', (wrapper) => {
+    const causes = { 'port-in-use': PORT, 'java-broken': CLASS, 'key-store': KEYS };
+    for (const [rule, cause] of Object.entries(causes)) {
+      const exit = `9 ERROR Unexpected exception, exiting abnormally\n${wrapper}\nCaused by: ${cause}`;
+      expect(problems(explain(serverLog(start(10), exit)))).toEqual([`error ${rule}`]);
+    }
+  });
+
+  it.each([
+    ['key-store', 'X509Exception$SSLContextException: NoSuchAlgorithmException: TLSv9'],
+    ['certificate-untrusted', 'SSLPeerUnverifiedException: peer not authenticated'],
+    ['client-misuse', 'IOException: Connection has already been closed and reconnection is not'],
+    ['client-misuse', 'kazoo.exceptions.ConnectionClosedError: Connection has been closed'],
+  ])('does not get the blame of %s: %s', (rule, exception) => {
+    const { findings } = explain(serverLog(`9 ERROR ZooKeeper failed\n${exception}`));
+    expect(findings).toHaveLength(1);
+    expect(findings[0]?.rule).not.toBe(rule);
+  });
+});
+
 describe('a log alone', () => {
+  it('quotes a harmless error, instead of saying that it has none', () => {
+    const connected = '9 INFO Session establishment complete on server zk1';
+    const { findings } = explain(serverLog(connected, '8 ERROR Invalid config event received: {}'));
+    expect(findings).toMatchObject([
+      { severity: 'info', title: expect.stringMatching(/^A harmless error: Curator/) as string },
+    ]);
+    expect(JSON.stringify(findings[0]?.quotes)).toContain('Invalid config event received');
+  });
+
   it('says what is empty, since that can be the headline', () => {
     expect(explain('').notChecked[0]?.reason).toMatch(/^The log is empty/);
   });
