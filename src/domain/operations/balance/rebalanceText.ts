@@ -1,11 +1,12 @@
 import { assertNever } from '../../../base/assert';
 import * as l10n from '../../../base/l10n';
+import { mean } from '../../common/arithmetic';
 import { sentences } from '../../common/joinText';
 import { formatCount } from '../../common/numbers';
 import { isLopsided, isUneven, MIN_TOLERANCE } from '../../health/monitoring/balance';
 import type { Danger } from './danger';
 import type { SessionProtection } from './protection';
-import type { RebalancePlan } from './rebalancePlan';
+import type { RebalancePlan, ServerTarget } from './rebalancePlan';
 
 /**
  * Why rebalancing ended.
@@ -118,7 +119,7 @@ export const countClients = (count: number): string =>
 
 /** Says in one row what a plan's moves do. */
 export const describeMoves = ({ moves }: RebalancePlan): string =>
-  l10n.t('{0} will be briefly disconnected.', countClients(moves.length));
+  l10n.t('Up to {0} will be briefly disconnected.', countClients(moves.length));
 
 /** Summarizes a plan in one or two sentences. */
 export function describePlan(plan: RebalancePlan): string {
@@ -130,7 +131,7 @@ export function describePlan(plan: RebalancePlan): string {
   return sentences(
     isOptional && l10n.t('The clients are roughly even, so this is optional.'),
     l10n.t(
-      '{0} will be disconnected for about a second, possibly more than once.',
+      'Up to {0} will be disconnected for about a second, possibly more than once.',
       countClients(moves.length),
     ),
   );
@@ -144,6 +145,24 @@ export const describeUnmonitored = (): string =>
 /** Formats a server's connections or requests per second as a whole number. */
 export const formatLoad = (load: number): string => formatCount(Math.round(load));
 
-/** Lists every server's load before or after the plan's moves: `0 / 230 / 70`. */
-export const formatLoads = ({ servers }: RebalancePlan, when: 'before' | 'after'): string =>
-  servers.map((server) => formatLoad(server[when])).join(' / ');
+/**
+ * Says what load a server will have when rebalancing stops. Clients choose their next server
+ * themselves, so a run stops as soon as all servers are within tolerance, and seldom at the mean.
+ */
+export function formatTarget(plan: RebalancePlan, { after }: ServerTarget): string {
+  if (plan.moves.length === 0 || !plan.willBeEven) return formatLoad(after);
+
+  const share = mean(plan.servers.map(({ before }) => before));
+  const least = Math.max(0, Math.ceil(share - plan.tolerance));
+  return l10n.t('{0} to {1}', formatCount(least), formatCount(Math.floor(share + plan.tolerance)));
+}
+
+/** States each server's present load: `Clients: 30 / 0 / 0`. */
+export const describeLoads = (plan: RebalancePlan, loads = formatLoads(plan)): string =>
+  plan.by === 'requests'
+    ? l10n.t('Requests per second: {0}', loads)
+    : l10n.t('Clients: {0}', loads);
+
+/** Lists every server's present load: `0 / 230 / 70`. */
+export const formatLoads = ({ servers }: RebalancePlan): string =>
+  servers.map(({ before }) => formatLoad(before)).join(' / ');

@@ -4,7 +4,7 @@ import { formatCount, formatLongDuration } from '../../../domain/common/numbers'
 import { presenceOf } from '../../../domain/health/monitoring/ensembleModel';
 import { type EnsembleSample, memberAt } from '../../../domain/health/monitoring/ensembleSample';
 import { planRebalance } from '../../../domain/operations/balance/rebalancePlan';
-import { formatLoads } from '../../../domain/operations/balance/rebalanceText';
+import { describeLoads } from '../../../domain/operations/balance/rebalanceText';
 import type {
   RolloutFact,
   RolloutFollowUp,
@@ -64,7 +64,7 @@ export async function findFollowUp(
 
   return {
     text: l10n.t('Clients don’t move back to a restarted server by themselves.'),
-    loads: l10n.t('Clients: {0}', formatLoads(plan, 'before')),
+    loads: describeLoads(plan),
   };
 }
 

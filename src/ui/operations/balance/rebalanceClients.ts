@@ -26,6 +26,8 @@ import {
   describeUnmonitored,
   formatLoad,
   formatLoads,
+  formatTarget,
+  describeLoads,
   isSettled,
 } from '../../../domain/operations/balance/rebalanceText';
 import { suggestSsh } from '../../../domain/znodes/connection/addressMap';
@@ -248,12 +250,12 @@ async function confirmPlan(
 ): Promise<boolean> {
   const paragraphs = [
     describeUnlabeledTarget(target),
-    plan.servers.map(({ member, before, after }) =>
+    plan.servers.map((server) =>
       l10n.t(
-        '{0}: {1} → about {2}',
-        capitalize(nameServers([member])),
-        formatLoad(before),
-        formatLoad(after),
+        '{0}: {1} → {2}',
+        capitalize(nameServers([server.member])),
+        formatLoad(server.before),
+        formatTarget(plan, server),
       ),
     ),
     [describePlan(plan)],
@@ -341,7 +343,7 @@ async function runPlan(
     const title = l10n.t(
       'Round {0} · {1}',
       latestProgress.rounds + 1,
-      describeLoads(latestProgress.plan),
+      describeLoadChange(latestProgress.plan),
     );
     return promptForCommands(context, title, scripts, abort);
   };
@@ -399,7 +401,7 @@ function notifyResult(
   correction: NoticeAction | undefined,
 ): void {
   if (ending === 'even') {
-    const message = l10n.t('The load is now about even.');
+    const message = sentences(l10n.t('The load is now about even.'), describeLoads(plan));
     return ui.notify({ severity: 'info', message });
   }
 
@@ -413,13 +415,15 @@ function notifyResult(
   });
 }
 
-/** States the loads now and after any moves: `Clients: 30 / 0 / 0 → 10 / 10 / 10`. */
-function describeLoads(plan: RebalancePlan): string {
-  const before = formatLoads(plan, 'before');
-  const loads = plan.moves.length > 0 ? `${before} → ${formatLoads(plan, 'after')}` : before;
-  return plan.by === 'requests'
-    ? l10n.t('Requests per second: {0}', loads)
-    : l10n.t('Clients: {0}', loads);
+/** States the loads now and after any moves: `Clients: 30 / 0 / 0 → 5 to 15 on each server`. */
+function describeLoadChange(plan: RebalancePlan): string {
+  if (plan.moves.length === 0) return describeLoads(plan);
+
+  const targets = plan.servers.map((server) => formatTarget(plan, server));
+  const after = plan.willBeEven
+    ? l10n.t('{0} on each server', targets[0] ?? '')
+    : targets.join(' / ');
+  return describeLoads(plan, `${formatLoads(plan)} → ${after}`);
 }
 
 /** Shows the plan, and asks how to carry it out or what to change about it. */
@@ -432,7 +436,7 @@ function askNextStep(ui: Prompter, plan: RebalancePlan, menu: MenuState): Promis
   const offersProtected =
     (plan.protectedCounts.size > 0 && !plan.isEven) || menu.included.length > 0;
   return ui.pick<MenuAnswer>({
-    title: describeLoads(plan),
+    title: describeLoadChange(plan),
     placeholder: hasMoves ? advice : describePlan(plan),
     items: [
       ...(hasMoves && !menu.isReadOnly ? listMethodItems(menu) : []),

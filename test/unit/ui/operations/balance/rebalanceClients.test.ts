@@ -63,9 +63,9 @@ describe('Rebalance Clients', () => {
     const { ui, onDidRun, run } = setUp([MANUAL, { press: 'Rebalance' }, ...round, 'cancel']);
     await run();
     expect(onDidRun).toHaveBeenCalledOnce();
-    expect(ui.asked.join('\n')).toContain('Clients: 30 / 0 / 0 → 10 / 10 / 10');
+    expect(ui.asked.join('\n')).toContain('Clients: 30 / 0 / 0 → 5 to 15 on each server');
     expect(ui.asked.join('\n')).toContain('Prod (production): Disconnect clients');
-    expect(ui.asked.join('\n')).toContain('Server 1: 30 → about 10');
+    expect(ui.asked.join('\n')).toContain('Server 1: 30 → 5 to 15');
     expect(ui.notices[0]?.message).toMatch(/canceled\. Disconnected 1 client\./);
   });
 
