@@ -90,7 +90,7 @@ function describeRow(row: ConnectionRow, branch: BranchState): string {
   if (!row.isPast) texts.push(describeStatus(row));
   texts.push(...describeBranch(branch));
   if (!profile.readOnly && !profile.keepUndo) texts.push(l10n.t('undo off'));
-  return texts.join(' · ');
+  return texts.filter(Boolean).join(' · ');
 }
 
 /** Lists what sets a connection apart from an ordinary, live and writable one. */
@@ -117,8 +117,11 @@ function describeStatus({ profile, state, isConnected, isSandbox }: ConnectionRo
 
   const chroot = displayName(chrootOf(profile.connectString));
   // The icon says that it is connected, and those words would push the address out of view.
-  if (isConnected && state?.kind === 'connected') return state.server + chroot;
-  return describeState(state, chroot);
+  if (!isConnected || state?.kind !== 'connected') return describeState(state, chroot);
+
+  // A connection without a name of its own is labeled with its address already.
+  const address = state.server + chroot;
+  return address === profile.name ? '' : address;
 }
 
 /** The icon shows the state, in the connection's own color if it has one. */

@@ -151,7 +151,7 @@ describe('find and replace', () => {
     await replace('2181', '2182', new ScriptedUser());
     const user = new ScriptedUser('no');
     await expect(replace('2182', 'zk:2182', user)).rejects.toBeInstanceOf(Canceled);
-    expect(user.asked.at(-1)).toContain('in /config will no longer be valid');
+    expect(user.asked.at(-1)?.match(/in \/config will no longer be valid/g)).toHaveLength(1);
     expect(client.text('/config')).toBe('{"port":2182}');
   });
 
