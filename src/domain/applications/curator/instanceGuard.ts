@@ -18,6 +18,8 @@ const STRAY_INSTANCE: Risk = {
 
 /** Nearly all children of a service are instances, so a few show whose it is. */
 const MAX_READ_CHILDREN = 5;
+/** Curator names an instance with a UUID by default, and programs often use its address instead. */
+const INSTANCE_ID = /[\da-f]{8}(?:-[\da-f]{4}){3}-|:\d+$/i;
 
 /**
  * Warns of a value that isn't an instance, among the instances of a service. Dubbo and Spring Cloud
@@ -48,18 +50,40 @@ export async function hasInstances(
   isOwn: (data: Uint8Array) => boolean,
 ): Promise<boolean> {
   const names = ((await tree.children(service)) ?? []).slice(0, MAX_READ_CHILDREN);
-  return tree.some(names, async (name) => {
-    const data = encodeUtf8((await tree.before(`${service}/${name}`)) ?? '');
-    return isCuratorInstance(data) && isOwn(data);
-  });
+  return tree.some(names, (name) => isInstance(tree, `${service}/${name}`, isOwn));
 }
 
-/** Guards the services of Curator's users other than Dubbo, which has its own guard. */
+async function isInstance(
+  tree: PlannedTree,
+  path: string,
+  isOwn: (data: Uint8Array) => boolean,
+): Promise<boolean> {
+  const data = encodeUtf8((await tree.before(path)) ?? '');
+  return isCuratorInstance(data) && isOwn(data);
+}
+
+/**
+ * Guards the services of Curator's users other than Dubbo, which has its own guard. A program chooses
+ * its base path, but looking at each parent of a bulk change would take too long.
+ */
 export async function guardServices(tree: PlannedTree, report: ReportRisk): Promise<void> {
-  const writes = [...(await tree.groupByRoot(/\/services\/[^/]+\/[^/]+$/)).values()].flat();
-  await guardInstances(tree, report, writes, (service) =>
-    hasInstances(tree, service, (data) => !isDubboInstance({ data })),
-  );
+  const isOwn = (data: Uint8Array): boolean => !isDubboInstance({ data });
+  const usual = [...(await tree.groupByRoot(/\/services\/[^/]+\/[^/]+$/)).values()].flat();
+  if (usual.length > 0 || !tree.isSingleWrite) {
+    return guardInstances(tree, report, usual, (service) => hasInstances(tree, service, isOwn));
+  }
+
+  const [write] = [...(await tree.groupByRoot(/\/[^/]+\/[^/]+\/[^/]+$/)).values()].flat();
+  if (!write || write.kind === 'delete') return;
+
+  const service = serviceOf(write);
+  // The names spare an ordinary create the reading of its siblings' values.
+  const names = write.kind === 'create' ? await tree.fewChildren(service) : [];
+  const name = names.find((it) => INSTANCE_ID.test(it));
+  const witness = name === undefined ? write.path : `${service}/${name}`;
+  if (await isInstance(tree, witness, isOwn)) {
+    await guardInstances(tree, report, [write], () => Promise.resolve(true));
+  }
 }
 
 const serviceOf = ({ path }: { readonly path: string }): string =>

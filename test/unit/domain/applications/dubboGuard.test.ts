@@ -119,6 +119,23 @@ describe('a write among the instances of a service', () => {
     });
   });
 
+  it.each(['10.0.0.1:80', '3f2b8c1e-7a4d-4e0f-9b6a-5c1d2e3f4a5b'])(
+    'gets one beside the instance %s under any base path',
+    async (id) => {
+      const service = '/discovery/orders';
+      const treeWith = (value: string) =>
+        new Map([
+          ['/discovery', ''],
+          [service, ''],
+          [`${service}/${id}`, value],
+        ]);
+      for (const write of [create(`${service}/note`, 'hello'), set(`${service}/${id}`, '{')]) {
+        expect(await summarize(treeWith(instance), write)).toMatch(/^Curator warning/);
+        expect(await summarize(treeWith('up'), write)).toBe('');
+      }
+    },
+  );
+
   it('gets one for Curator’s other users, but none in an unrelated folder', async () => {
     const treeWith = (value: string) =>
       new Map([
