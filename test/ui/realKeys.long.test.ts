@@ -234,6 +234,17 @@ describe.for(['newest', 'oldest'] as const)(
       },
     );
 
+    it('does not write a floating draft that the user goes to after Ctrl+S in a side bar', async () => {
+      const floating = await returnFromFloatingDraft();
+      const link = await holdLink(main.page);
+      await desktop.press('ctrl+s');
+      await desktop.switchTo(floating.page);
+      await floating.editor('timeout').click();
+      await link.release();
+      await expectStored({ file: 'new' });
+      await expectFirstWrite(floating);
+    });
+
     it('saves each of two drafts only from its own window', async () => {
       await openZnode('timeout');
       await openZnode('pool');
@@ -256,6 +267,7 @@ describe.for(['newest', 'oldest'] as const)(
       await typeIn(main, 'timeout=45', '.editor.modified');
       await typeIn(main, 'new', '.editor.original');
       await desktop.press('ctrl+s');
+      await main.quickInput.pick('Save to Local');
       await expectStored({ file: 'new', timeout: 'timeout=45' });
     });
 

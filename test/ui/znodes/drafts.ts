@@ -54,8 +54,12 @@ export const drafts = (connection: 'Local' | 'Prod', scene: () => Scene) =>
       expect(await stored()).toEqual({ text: '40', version: 0 });
     }
 
-    /** Presses Ctrl+S wherever the focus is. That must be the znode's first write. */
+    /** Presses Ctrl+S in the znode's editor. That must be the znode's first write. */
     async function expectSaveToWrite(text: string): Promise<void> {
+      await workbench.tab(name).click();
+      await workbench.page
+        .locator('.editor-group-container.active .monaco-editor.focused')
+        .waitFor();
       await press('Control+S');
       if (connection === 'Prod') {
         expect(await workbench.quickInput.confirm()).toContain('Save to Prod (production)?');

@@ -8,7 +8,7 @@ export class DraftDiscarded extends Error {}
 /** Creates the error of a save that Ctrl+S can complete. */
 export function createRefusal(reason?: string): vscode.FileSystemError {
   return vscode.FileSystemError.Unavailable(
-    sentences(l10n.t('To write it, press Ctrl+S (Cmd+S on macOS).'), reason),
+    sentences(l10n.t('To write it, press Ctrl+S (Cmd+S on macOS) in its editor.'), reason),
   );
 }
 
