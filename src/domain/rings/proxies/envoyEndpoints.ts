@@ -4,7 +4,7 @@ import * as l10n from '../../../base/l10n';
 import { toAddress } from '../../znodes/connection/address';
 import type { Budget } from './budget';
 import type { ListedServer, NoRing } from './pool';
-import { enumAt, listAt, protoAt, textAt } from './protobuf';
+import { enumAt, listAt, protoAt, stringAt, textAt } from './protobuf';
 import { findPlaceholder, invalidConfig, unsupported } from './reasons';
 import type { YamlNode } from './yamlTree';
 
@@ -67,7 +67,10 @@ function readServer(
     );
   }
 
-  const key = read(lbEndpoint, 'metadata', 'filter_metadata', 'envoy.lb', 'hash_key');
+  // Envoy ignores a key that is empty or no string. See `HashingLoadBalancer::hashKey`.
+  const metadata = protoAt(lbEndpoint, 'metadata', 'filter_metadata', 'envoy.lb');
+  const key = stringAt(metadata, 'hash_key') || undefined;
+  budget.addRepeatedText(key?.length ?? 0);
   const name = key ?? (usesNames ? (read(lbEndpoint, 'endpoint', 'hostname') ?? host) : undefined);
   const weight = read(lbEndpoint, 'load_balancing_weight');
   if (weight !== undefined && !/^0*[1-9]\d*$/.test(weight)) {

@@ -47,3 +47,28 @@ export function enumAt(
   if (text === undefined) return undefined;
   return values.find((value, i) => value === text.toUpperCase() || String(i) === text) ?? text;
 }
+
+/** The words that yaml-cpp reads as null or as a boolean. */
+const NO_STRING =
+  /^(?:|~|null|Null|NULL|[yYnN]|yes|Yes|YES|no|No|NO|true|True|TRUE|false|False|FALSE|on|On|ON|off|Off|OFF)$/;
+
+/**
+ * Returns a field of a `Struct`, such as metadata, if it is a string. Follows Envoy's `parseYamlNode`,
+ * which keeps a fraction as text, and turns an integer beyond 32 bits into its digits.
+ */
+export function stringAt(struct: Message, name: string): string | undefined {
+  const { text, isPlain } = struct?.fields?.get(name) ?? {};
+  if (text === undefined || !isPlain) return text;
+
+  // JSON has quotes around each name and each string.
+  const isJson = struct?.keys?.every((key) => !key.isPlain);
+  if (NO_STRING.test(text) || (isJson && !Number.isNaN(Number(text)))) return undefined;
+
+  const [, sign, digits] = /^([-+]?)(0[xX][\da-fA-F]+|0[0-7]*|[1-9]\d*)$/.exec(text) ?? [];
+  if (digits === undefined) return text;
+
+  const size = BigInt(digits.replace(/^0(?=\d)/, '0o'));
+  const value = sign === '-' ? -size : size;
+  if (BigInt.asIntN(32, value) === value) return undefined;
+  return BigInt.asIntN(64, value) === value ? String(value) : text;
+}

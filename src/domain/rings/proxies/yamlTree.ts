@@ -1,4 +1,4 @@
-import { EVENT_ID, getScalarValue, parseEvents, YAMLException } from 'js-yaml';
+import { EVENT_ID, getScalarValue, parseEvents, SCALAR_STYLE, YAMLException } from 'js-yaml';
 import * as l10n from '../../../base/l10n';
 import type { Budget } from './budget';
 import { MalformedFileError } from './reasons';
@@ -8,6 +8,8 @@ export interface YamlNode {
   /** The 1-based start line. For a mapping value, the line of its key. */
   readonly line: number;
   readonly text?: string;
+  /** Whether a scalar has no quotes or tag, so that its text decides its type. */
+  readonly isPlain?: boolean;
   /** The offsets of a scalar in the file, without its quotes. They are negative if it is empty. */
   readonly start?: number;
   readonly end?: number;
@@ -83,7 +85,8 @@ function buildTrees(text: string, budget: Budget): YamlNode[] {
         break;
       case EVENT_ID.SCALAR: {
         const { valueStart: start, valueEnd: end } = event;
-        const node = { line: lineOf(start), text: getScalarValue(text, event), start, end };
+        const isPlain = event.style === SCALAR_STYLE.PLAIN && event.tagStart < 0;
+        const node = { line: lineOf(start), text: getScalarValue(text, event), isPlain, start, end };
         finish({ node, size: node.text.length }, anchor);
         break;
       }

@@ -30,6 +30,25 @@ describe('Envoy clusters', () => {
     expect(describePools(text, 'envoy.yaml')).toEqual(['c: envoy-maglev {} 2']);
   });
 
+  it.each([
+    ['hash_key: shard-1', 'shard-1'],
+    ['hash_key: "17"', '17'],
+    ['hash_key: "null"', 'null'],
+    ['hash_key: 1.5', '1.5'],
+    ['hash_key: 0x100000000', '4294967296'],
+    ['hash_key: 17', undefined],
+    ['hash_key: -017', undefined],
+    ['hash_key: on', undefined],
+    ['hash_key: ""', undefined],
+    ['hash_key: {value: a}', undefined],
+    ['"hash_key": 1.5', undefined],
+    ['hashKey: a', undefined],
+  ])('hashes the metadata %s only if Envoy takes it for a string', (field, name) => {
+    const metadata = `metadata: {filter_metadata: {envoy.lb: {${field}}}}, endpoint: `;
+    const [pool] = readPools(`- ${CLUSTER.replace('endpoint: ', metadata)}`, 'envoy.yaml');
+    expect(pool && 'servers' in pool && pool.servers.map((it) => it.name)).toEqual([name, undefined]);
+  });
+
   it('reads a file in a ConfigMap, with the line of the cluster', () => {
     const text = `kind: ConfigMap\ndata:\n  envoy.yaml: |\n    clusters:\n    - ${CLUSTER}\n`;
     expect(readPools(text, 'envoy.yaml')).toMatchObject([{ preset: 'envoy-maglev', line: 5 }]);

@@ -122,8 +122,9 @@ beta:
       { name: 'subsets', reason: 'lb_subset_config is not supported.' },
     ]);
     expect(text.split('\n')[(pools[0]?.line ?? 0) - 1]).toMatch(/^ +\{/);
+    // The names in metadata aren't fields, so they have only one spelling.
     const camel = text.replace(
-      /"(\w+_\w+)":/g,
+      /"(?!hash_key)(\w+_\w+)":/g,
       (_, name: string) =>
         `${name.replace(/_(\w)/g, (__, letter: string) => letter.toUpperCase())}:`,
     );
