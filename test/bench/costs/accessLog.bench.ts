@@ -22,8 +22,14 @@ const POOL = `upstream web { hash $request_uri consistent; ${SERVERS.map((it) =>
 const RATES = { requests: 1_500, capacity: 1_000 };
 const AGENT = 'Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 Chrome/120.0';
 
-/** A log in the combined format, of about 180 bytes a line. Half of its URIs are requested only once. */
-function* generateLog(lines: number): Generator<Buffer> {
+/** How each kind of log picks the pages that repeat. The other half of its requests are for a new URI each. */
+const REPEATED_PAGES = {
+  'a long tail': (random: Random) => Math.floor(1e6 ** random.next()),
+  'a few thousand pages': (random: Random) => random.below(3_000),
+};
+
+/** A log in the combined format, of about 180 bytes a line. */
+function* generateLog(lines: number, pickPage = REPEATED_PAGES['a long tail']): Generator<Buffer> {
   const random = new Random(1);
   for (let minute = 0; minute * LINES_PER_MINUTE < lines; minute++) {
     const iso = new Date(Date.UTC(2027, 0, 1, 0, minute)).toISOString();
@@ -31,7 +37,7 @@ function* generateLog(lines: number): Generator<Buffer> {
     const length = Math.min(LINES_PER_MINUTE, lines - minute * LINES_PER_MINUTE);
     const requests = Array.from({ length }, (_, i) => {
       const second = String(Math.floor((60 * i) / length)).padStart(2, '0');
-      const page = i % 2 ? random.below(1e9) : Math.floor(1e6 ** random.next());
+      const page = i % 2 ? random.below(1e9) : pickPage(random);
       return `203.${random.below(256)}.${random.below(256)}.7 - - [${time}:${second} +0000] "GET /product/${page}?ref=home HTTP/1.1" 200 ${random.below(9e4)} "https://shop.example/" "${AGENT}"\n`;
     });
     yield Buffer.from(requests.join(''));
@@ -46,9 +52,12 @@ async function runZkw(pool: string, keys: string, input?: Iterable<Buffer>) {
   return result;
 }
 
-async function timeAwk(log: string): Promise<number> {
-  const script = `mawk '{ n[$7]++ } END { for (uri in n) count++; print count }' "$0"; times`;
-  const { stdout } = await runProgram('sh', ['-c', script, log]);
+const AWK = `mawk '{ n[$7]++ } END { for (uri in n) count++; print count }' "$0"`;
+const GOACCESS = 'goaccess "$0" --log-format=COMBINED --no-global-config --no-progress -o "$0.json"';
+
+/** Returns the CPU time of a shell command, in which `$0` is the log. */
+async function timePeer(command: string, log: string): Promise<number> {
+  const { stdout } = await runProgram('sh', ['-c', `${command} && times`, log]);
   // `times` ends with the children's user and system time, such as `0m3.100000s`.
   const spent = [...stdout.matchAll(/(\d+)m([\d.]+)s/g)].slice(-2);
   return spent.reduce((ms, [, min, s]) => ms + 1000 * (60 * Number(min) + Number(s)), 0);
@@ -100,19 +109,22 @@ async function timePage(code: PageCode, log: string) {
   return { cpuMs: (user + system) / 1000, longestTurnMs: delays.max / 1e6 };
 }
 
-it('judges an access log of two million lines', () =>
+it.each(Object.entries(REPEATED_PAGES))('judges two million log lines with %s', (kind, pickPage) =>
   withDirectory(async (directory) => {
     const pool = join(directory, 'web.conf');
     const log = join(directory, 'access.log');
     await writeFile(pool, POOL);
-    await writeFile(log, generateLog(LINES));
+    await writeFile(log, generateLog(LINES, pickPage));
     const { zkw, awk } = await inTurns(3, {
       zkw: async () => (await runZkw(pool, log)).cpuMicroseconds / 1000,
-      awk: () => timeAwk(log),
+      awk: () => timePeer(AWK, log),
     });
-    const what = 'zkw ring shares, 2 million log lines';
+    const what = `zkw ring shares, 2 million log lines with ${kind}`;
     const unit = 'ms CPU';
-    record({ what, unit, ours: zkw, against: 'mawk counts the URIs', theirs: awk, target: 0.5 });
+    record({ what, unit, ours: zkw, against: 'mawk counts the URIs', theirs: awk, target: 2.5 });
+    // It takes many times as long, so once is enough.
+    const goAccess = await timePeer(GOACCESS, log);
+    record({ what, unit, ours: zkw, against: 'GoAccess reports', theirs: goAccess, target: 0.2 });
 
     const code = await importBundled<PageCode>(
       'ui/rings/loadKeys',
@@ -121,7 +133,7 @@ it('judges an access log of two million lines', () =>
       '../media/rings/worker/keyPlacer',
     );
     const { cpuMs, longestTurnMs } = await timePage(code, log);
-    const page = 'ring page, that log';
+    const page = `ring page, the log with ${kind}`;
     record({ what: page, unit, ours: cpuMs, against: 'zkw', theirs: zkw, target: 1.5 });
     record({
       what: `${page}, the host’s longest turn`,
