@@ -21,6 +21,21 @@ function describeServerKeys(count: number, server: RingServer, snapshot: RingSna
     : l10n.t('{0} keys on {1}', ...words);
 }
 
+/** A row has a key as it was read. The placement may hash only a part of it, such as a URI's path. */
+function describeAllKeys({ total, read, moved }: KeySummary, hasChange: boolean): string {
+  const distinct = read?.distinct ?? total;
+  if (distinct < total) {
+    const figures = [formatCount(distinct), formatCount(total), formatCount(moved)];
+    return hasChange
+      ? l10n.t('{0} distinct keys in {1} rows, {2} of which move', ...figures)
+      : l10n.t('{0} distinct keys in {1} rows', ...figures);
+  }
+
+  return hasChange
+    ? l10n.t('{0} keys, {1} of them move', formatCount(total), formatCount(moved))
+    : l10n.t('{0} keys', formatCount(total));
+}
+
 /** The keys and their owners. The worker supplies only the rows in view. */
 export function KeyTable({ summary }: { readonly summary: KeySummary }) {
   const { snapshot, distribution, selected, keyRows, requestRows, select, typeKey } = useRing();
@@ -90,12 +105,12 @@ export function KeyTable({ summary }: { readonly summary: KeySummary }) {
     },
     { title: l10n.t('Hash'), kind: 'number', cell: ({ hash }) => `0x${hash}` },
   ];
-  const all = after
-    ? l10n.t('{0} keys, {1} of them move', formatCount(summary.total), formatCount(summary.moved))
-    : l10n.t('{0} keys', formatCount(summary.total));
-  const some = selected
-    ? describeServerKeys(matching, selected.server, snapshot)
-    : l10n.t('{0} shown', formatCount(matching));
+  const all = describeAllKeys(summary, after !== undefined);
+  const countsKeys = (summary.read?.distinct ?? summary.total) === summary.total;
+  const some =
+    selected && countsKeys
+      ? describeServerKeys(matching, selected.server, snapshot)
+      : l10n.t('{0} shown', formatCount(matching));
   return (
     <div class="key-list">
       <div class="controls">

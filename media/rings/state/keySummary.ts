@@ -1,5 +1,6 @@
 /** The types of the worker's results for the loaded keys, which the page's other parts show. */
 
+import type { KeysRead } from '../../../src/domain/rings/keys/keysRead';
 import type { OwnerCheck } from '../../../src/domain/rings/keys/logCheck';
 import type { FullestPartition } from '../../../src/domain/rings/placement/partitions';
 import type { HotKey } from '../../../src/domain/rings/placement/traffic';
@@ -62,6 +63,8 @@ export interface KeySummary {
   /** The number of distinct keys. `requests` counts their repeats too. */
   readonly total: number;
   readonly requests: number;
+  /** The keys as the placement tells them apart. Undefined if it refuses some of them. */
+  readonly read?: KeysRead | undefined;
   /** The keys that overload a server, with the what-if applied. `sample` is one such key in full. */
   readonly hotKeys: readonly (HotKey & { readonly key: string; readonly sample: string })[];
   /** The number of keys that the program, or the one in the what-if, doesn't accept. */

@@ -153,8 +153,15 @@ export async function readRingFileKeys(
   values: EnsembleValues & { readonly pool?: string },
 ): Promise<GivenKeys | undefined> {
   if (!keys) return undefined;
-  if ('file' in keys) return resolveReference(values.pool ?? '', keys.file);
-  if ('list' in keys) return keys.list.length > 0 ? Buffer.from(keys.list.join('\n')) : undefined;
+  if ('file' in keys || 'list' in keys) {
+    const file =
+      'file' in keys
+        ? await resolveReference(values.pool ?? '', keys.file)
+        : Buffer.from(keys.list.join('\n'));
+    if (file.length === 0) return undefined;
+    return keys.columns === undefined ? file : { file, columns: keys.columns };
+  }
+
   if ('pattern' in keys) {
     const { count, total, keyAt } = expandPattern(keys.pattern);
     if (count < total) {

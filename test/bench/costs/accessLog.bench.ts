@@ -53,7 +53,8 @@ async function runZkw(pool: string, keys: string, input?: Iterable<Buffer>) {
 }
 
 const AWK = `mawk '{ n[$7]++ } END { for (uri in n) count++; print count }' "$0"`;
-const GOACCESS = 'goaccess "$0" --log-format=COMBINED --no-global-config --no-progress -o "$0.json"';
+const GOACCESS =
+  'goaccess "$0" --log-format=COMBINED --no-global-config --no-progress -o "$0.json"';
 
 /** Returns the CPU time of a shell command, in which `$0` is the log. */
 async function timePeer(command: string, log: string): Promise<number> {
@@ -143,7 +144,8 @@ it.each(Object.entries(REPEATED_PAGES))('judges two million log lines with %s', 
       theirs: 100,
       target: 1,
     });
-  }));
+  }),
+);
 
 it('needs no more memory for ten times the lines', () =>
   withDirectory(async (directory) => {

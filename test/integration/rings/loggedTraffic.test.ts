@@ -1,5 +1,7 @@
 /** Only the requests that reach the pool count. Real proxies and their servers say which those are. */
 
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { Random } from '../../../src/base/random';
 import { sum } from '../../../src/domain/common/arithmetic';
@@ -35,6 +37,7 @@ interface NginxCase {
 
 async function runNginx(lab: ProxyLab, { method = BY_URI, format, ...rest }: NginxCase) {
   await lab.write('index.php', '');
+  await lab.write('proxy_params', 'proxy_set_header Host $http_host;');
   await lab.write('more.conf', 'location /api/ { proxy_pass http://web; }');
   const file = await lab.writeNginx(
     (format ? `log_format own '${format}';\n` : '') +
@@ -53,7 +56,73 @@ function expectRightVerdict(verdict: string | undefined, counts: readonly number
   else expect(verdict).toMatch(/^(?:enough|tight)$/);
 }
 
+const withApi = (lab: ProxyLab): string => `upstream api { server ${lab.addresses[4]}; }\n`;
+const withCache = ({ directory }: ProxyLab): string =>
+  `proxy_cache_path ${directory}/cache keys_zone=c:1m;\n`;
+const API = 'location /api/ { include proxy_params; proxy_pass http://api; }';
+/** The requests for another upstream would hide the hot URL. */
+const WITH_API = [...times(1_500, (i) => `/api/${i}`), ...PAGES, ...hot('/launch')];
+
+/** In each, the default format can't show which requests reached the pool. */
+const UNCLEAR = Object.entries<NginxCase>({
+  'a cache': {
+    site: 'location / { proxy_cache c; proxy_cache_valid 1h; proxy_pass http://web; }',
+    http: withCache,
+    requests: [...PAGES, ...hot('/launch')],
+  },
+  'an upstream in a variable': {
+    site: 'location / { set $up web; if ($uri ~ ^/api/) { set $up api; } proxy_pass http://$up; }',
+    http: withApi,
+    requests: WITH_API,
+  },
+  'an upstream in an if': {
+    site: 'location / { if ($uri ~ ^/api/) { proxy_pass http://api; } proxy_pass http://web; }',
+    http: withApi,
+    requests: WITH_API,
+  },
+  'a rewrite to another upstream': {
+    site: `rewrite ^/v1/(.*) /api/$1 last; ${API} ${PASS}`,
+    http: withApi,
+    requests: [...PAGES, ...hot('/v1/feed')],
+  },
+});
+
 describe('nginx', () => {
+  it.each(UNCLEAR)('names the variable that settles the verdict with %s', (_, nginx) =>
+    withLab(async (lab) => {
+      const plain = await runNginx(lab, nginx);
+      const unclear = await judgeLog(plain.file, plain.keys, RATE);
+      expect(sum(plain.counts)).toBeLessThan(nginx.requests.length);
+      expect(sum(unclear.counts ?? [])).toBe(nginx.requests.length);
+      expect(unclear.verdict).toBe('unknown');
+      expect(unclear.stderr).toContain('Add $upstream_addr to its log_format.');
+
+      await rm(join(lab.directory, 'cache'), { recursive: true, force: true });
+      const { file, keys, counts } = await runNginx(lab, { ...nginx, format: WITH_SERVER });
+      const answer = await judgeLog(file, keys, RATE);
+      expect(answer.counts, answer.stderr).toEqual(counts);
+      expectRightVerdict(answer.verdict, counts);
+    }),
+  );
+
+  it('has no verdict for a second site with another upstream, unless that has its own log', () =>
+    withLab(async (lab) => {
+      const blog = hot('/').map((uri) => ({ uri, headers: { Host: 'blog.example' } }));
+      const site = lab.site('location / { proxy_pass http://api; }', '', 'blog.example');
+      const requests = [...PAGES, ...blog];
+      const { file, keys, counts } = await runNginx(lab, {
+        http: () => withApi(lab) + site,
+        requests,
+      });
+      expect((await judgeLog(file, keys, RATE)).verdict).toBe('unknown');
+
+      await runNginx(lab, {
+        http: () => withApi(lab) + site.replace('access.log', 'blog.log'),
+        requests: PAGES,
+      });
+      expectRightVerdict((await judgeLog(file, keys, RATE)).verdict, counts);
+    }));
+
   it.each<[string, NginxCase]>([
     [
       'a format without spaces',
@@ -86,7 +155,7 @@ describe('nginx', () => {
         {
           format,
           site: 'location / { proxy_cache c; proxy_cache_valid 1h; proxy_pass http://web; }',
-          http: ({ directory }) => `proxy_cache_path ${directory}/cache keys_zone=c:1m;\n`,
+          http: withCache,
           requests: [...PAGES, ...hot('/launch')],
         },
       ],
@@ -152,6 +221,50 @@ describe('nginx', () => {
           ...PAGES,
           ...hot('/').map((uri) => ({ uri, headers: { Host: 'blog.example' } })),
         ],
+      },
+    ],
+    ['another upstream', { site: `${API} ${PASS}`, http: withApi, requests: WITH_API }],
+    [
+      'another upstream, includes and error pages',
+      {
+        site: `include proxy_params; error_page 404 /404.html; ${API}
+          location / { include proxy_params; if ($request_method = PUT) { return 405; } proxy_pass http://web; }`,
+        http: withApi,
+        requests: WITH_API,
+      },
+    ],
+    [
+      'another upstream that only checks the password',
+      {
+        site: `auth_request /auth; location = /auth { internal; proxy_pass http://api; } ${PASS}`,
+        http: withApi,
+        requests: PAGES,
+      },
+    ],
+    [
+      'a front controller on another upstream',
+      {
+        site: `root DIR/none; location / { try_files $uri /app.php?$args; }
+          location = /app.php { proxy_pass http://api; } location /v/ { proxy_pass http://web; }`,
+        http: withApi,
+        requests: [...PAGES, ...hot('/blog')],
+      },
+    ],
+    [
+      'an upstream in a variable, which $proxy_host logs',
+      {
+        format: '$remote_addr "$request" $proxy_host',
+        site: 'location / { set $up web; if ($uri ~ ^/api/) { set $up api; } proxy_pass http://$up; }',
+        http: withApi,
+        requests: WITH_API,
+      },
+    ],
+    [
+      'a cache in front of another upstream',
+      {
+        site: `location /api/ { proxy_cache c; proxy_pass http://api; } ${PASS}`,
+        http: (lab) => withApi(lab) + withCache(lab),
+        requests: WITH_API,
       },
     ],
     [

@@ -16,27 +16,40 @@ export interface LabRequest {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
+/** Sends requests one after the other. */
+type Send = (requests: readonly (string | LabRequest)[]) => Promise<void>;
+
 const SERVERS = 6;
 
-async function listen(onRequest: () => void) {
-  const server = createServer((_, response) => {
-    onRequest();
-    response.end('ok');
+async function listen(onRequest: (uri: string) => Promise<void>) {
+  const server = createServer(({ url = '' }, response) => {
+    void onRequest(url).then(() => response.end('ok'));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return { server, port: (server.address() as AddressInfo).port };
 }
 
-/** Runs `use` with six servers, a free port for the proxy, and a folder for its files. */
-export function withLab<T>(use: (lab: ProxyLab) => Promise<T>): Promise<T> {
+/**
+ * Runs `use` with six servers, a free port for the proxy, and a folder for its files.
+ * @param hold a server answers a request once this has settled
+ */
+export function withLab<T>(
+  use: (lab: ProxyLab) => Promise<T>,
+  hold: (uri: string) => Promise<void> = () => Promise.resolve(),
+): Promise<T> {
   return withDirectory(async (directory) => {
     // nginx's cache and its static files are read as another user.
     await chmod(directory, 0o755);
     const counts = Array<number>(SERVERS).fill(0);
     const stubs = await Promise.all(
-      counts.map((_, i) => listen(() => void (counts[i] = (counts[i] ?? 0) + 1))),
+      counts.map((_, i) =>
+        listen((uri) => {
+          counts[i] = (counts[i] ?? 0) + 1;
+          return hold(uri);
+        }),
+      ),
     );
-    const free = await listen(() => {});
+    const free = await listen(hold);
     await once(free.server.close(), 'close');
     const addresses = stubs.map(({ port }) => `127.0.0.1:${port}`);
     try {
@@ -114,7 +127,12 @@ export class ProxyLab {
   }
 
   /** Starts the proxy and sends the requests. Returns how many each server got, and the log. */
-  async run(file: string, requests: readonly (string | LabRequest)[]) {
+  run(file: string, requests: readonly (string | LabRequest)[]) {
+    return this.play(file, (send) => send(requests));
+  }
+
+  /** Like `run`, for a scenario that decides when to send which requests. */
+  async play(file: string, scenario: (send: Send) => Promise<void>) {
     const { directory, port } = this;
     const isHaproxy = file.endsWith('.cfg');
     const command = isHaproxy
@@ -123,12 +141,16 @@ export class ProxyLab {
     const logFile = await this.write(isHaproxy ? 'daemon.log' : 'access.log', '');
     this.counts.fill(0);
     const log = await withDaemon(command, directory, { host: '127.0.0.1', port }, async () => {
-      await this.send(requests.map((it) => (typeof it === 'string' ? { uri: it } : it)));
+      let sent = 0;
+      await scenario((requests) => {
+        sent += requests.length;
+        return this.send(requests.map((it) => (typeof it === 'string' ? { uri: it } : it)));
+      });
       return vi.waitFor(async () => {
         const text = await readFile(logFile, 'latin1');
         // HAProxy also logs its warnings, and the empty connection that showed it to be up.
         const lines = text.split('\n').filter((it) => !/<BADREQ>|^\[(?:WARN|NOTICE)/.test(it));
-        expect(lines.length).toBeGreaterThan(requests.length);
+        expect(lines.length).toBeGreaterThan(sent);
         return text;
       }, 30_000);
     });

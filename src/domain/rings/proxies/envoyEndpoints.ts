@@ -69,9 +69,10 @@ function readServer(
 
   // Envoy ignores a key that is empty or no string. See `HashingLoadBalancer::hashKey`.
   const metadata = protoAt(lbEndpoint, 'metadata', 'filter_metadata', 'envoy.lb');
-  const key = stringAt(metadata, 'hash_key') || undefined;
-  budget.addRepeatedText(key?.length ?? 0);
-  const name = key ?? (usesNames ? (read(lbEndpoint, 'endpoint', 'hostname') ?? host) : undefined);
+  const key = stringAt(metadata, 'hash_key') ?? '';
+  budget.addRepeatedText(key.length);
+  const hostname = usesNames ? (read(lbEndpoint, 'endpoint', 'hostname') ?? host) : undefined;
+  const name = key === '' ? hostname : key;
   const weight = read(lbEndpoint, 'load_balancing_weight');
   if (weight !== undefined && !/^0*[1-9]\d*$/.test(weight)) {
     return (

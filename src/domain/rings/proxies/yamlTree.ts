@@ -86,7 +86,13 @@ function buildTrees(text: string, budget: Budget): YamlNode[] {
       case EVENT_ID.SCALAR: {
         const { valueStart: start, valueEnd: end } = event;
         const isPlain = event.style === SCALAR_STYLE.PLAIN && event.tagStart < 0;
-        const node = { line: lineOf(start), text: getScalarValue(text, event), isPlain, start, end };
+        const node = {
+          line: lineOf(start),
+          text: getScalarValue(text, event),
+          isPlain,
+          start,
+          end,
+        };
         finish({ node, size: node.text.length }, anchor);
         break;
       }

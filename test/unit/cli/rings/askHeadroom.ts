@@ -37,7 +37,7 @@ export const nginxLine = (uri: string, minute = 0, client = '192.0.2.1'): string
   `${client} - - [05/Jan/2027:${clockAt(minute)}:00 +0000] "GET ${uri} HTTP/1.1" 200 5\n`;
 
 /** Writes a file that lasts until the end of the test. */
-export function writeFile(name: string, content: string): string {
+export function writeFile(name: string, content: string | Uint8Array): string {
   const folder = mkdtempSync(join(tmpdir(), 'zkw-ring-verdict-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   writeFileSync(join(folder, name), content);

@@ -5,9 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
+import { describeKeysRead } from '../../../../src/domain/rings/keys/keysRead';
 import { zkwInProcess } from '../../../integration/zkwProcess';
+import { CONSISTENT_URI, haproxy } from '../../cli/rings/askHeadroom';
 import { times } from '../../domain/rings/keys/readText';
 import { place } from '../../domain/rings/placement/place';
+import { until } from '../../ui/rings/liveRing';
 import { openRingFile } from './ringPage';
 
 const folder = mkdtempSync(join(tmpdir(), 'zkw-key-files-'));
@@ -64,14 +67,16 @@ const COPIES: Record<string, (text: string) => string | Buffer> = {
   compressed: (text) => gzipSync(text),
 };
 
-async function askBoth(name: string, content: string | Buffer) {
+async function askBoth(name: string, content: string | Buffer, pool = POOL) {
   const path = join(folder, 'test.zkring.json');
   const ring = { members: { file: 'web.conf', pool: 'web' }, keys: { file: name }, rates: RATES };
-  writeFileSync(join(folder, 'web.conf'), POOL);
+  writeFileSync(join(folder, 'web.conf'), pool);
   writeFileSync(join(folder, name), content);
   writeFileSync(path, JSON.stringify(ring));
-  const { show } = await openRingFile(path);
+  const { show, controller } = await openRingFile(path);
   return {
+    show,
+    controller,
     page: await show(0),
     zkw: await zkwInProcess(['ring', 'shares', '--pool', path, '--json']),
   };
@@ -99,4 +104,67 @@ it.each([
   expect(page.keyList.message).toContain(cause);
   expect(zkw.stderr).toContain(page.keyList.message);
   expect(zkw.code).toBe(3);
+});
+
+it('says what it read, and counts the keys that the ring tells apart', async () => {
+  const text = 'url,hits\n/a?x=1,40\n/b,50\n/a?x=2,30\n/c,1\n/d,2';
+  const { page } = await askBoth('table.csv', text, haproxy(4, CONSISTENT_URI));
+  expect(page.summary.read && describeKeysRead(page.summary.read)).toBe(
+    'Distinct keys: 4. Requests: 123. The most requested: “/a” (70), “/b” (50), “/d” (2).',
+  );
+  expect(page.verdict?.text.assumption).toContain('your 4 keys');
+});
+
+it('reads a file again with the columns that the user names, and forgets them with the file', async () => {
+  const dump = eachKey((uri, count) => `${uri}|${count}`);
+  const { page, show, controller } = await askBoth('dump', dump, POOL.replace(/log_format.*/, ''));
+  expect(page.verdict?.text.answer).toContain('the number in each line is part of its key');
+
+  controller.receive({ type: 'keyColumns', columns: 'key,count' });
+  await until(() => expect(controller.loadedKeys.requests).toBeDefined());
+  expect((await show(0)).verdict?.busiest.utilization).toBeCloseTo(TRUTH, 9);
+  expect(controller.fileSettings.keys).toEqual({ file: 'dump', columns: 'key,count' });
+
+  controller.useKeys({ label: 'Untitled-1', text: '/a|3' });
+  await until(() => expect(controller.loadedKeys.first).toEqual(['/a|3']));
+  controller.receive({ type: 'keyColumns', columns: 'key,skip' });
+  await until(() => expect(controller.loadedKeys.first).toEqual(['/a']));
+});
+
+it.each([
+  [
+    `${POOL} server { location / { proxy_cache c; proxy_pass http://web; } }`,
+    combined,
+    '$upstream_addr',
+  ],
+  [
+    `frontend f\n log-format "%ci %HU"\n use_backend api if { path_beg /api }\n default_backend web\n${haproxy(4, CONSISTENT_URI)}`,
+    (uri: string) => `192.0.2.1 ${uri}`,
+    '%b/%s',
+  ],
+])(
+  'draws the shares, but gives no verdict, if others answer in the log of %j',
+  async (pool, write, variable) => {
+    const { page, zkw } = await askBoth('access.log', eachRequest(write), pool);
+    expect(page.summary.requests).toBe(REQUESTS.length);
+    expect(page.bounds?.verdict).toBe('unknown');
+    expect(page.bounds?.conclusion).toContain(`Add ${variable} to its`);
+    expect(JSON.parse(zkw.stdout)).toMatchObject({ headroom: { verdict: 'unknown' } });
+    for (const text of [JSON.stringify(page.snapshot.state), zkw.stderr]) {
+      expect(text).toContain(variable);
+      expect(text).not.toContain('Right if every request');
+    }
+  },
+);
+
+it('counts the requests without a key for the servers that take turns with them', async () => {
+  const pool = POOL.replace('hash $request_uri', 'hash $arg_a');
+  const { zkw } = await askBoth('access.log', eachRequest(combined), pool);
+  const report = JSON.parse(zkw.stdout) as {
+    servers: { keys: number; ratio: number }[];
+    keys: { maxOverMean: number };
+  };
+  expect(report.servers.map(({ keys }) => keys).sort((a, b) => a - b)).toEqual([50, 50, 50, 350]);
+  expect(Math.max(...report.servers.map(({ ratio }) => ratio))).toBeCloseTo(2.8);
+  expect(report.keys.maxOverMean).toBeCloseTo(2.8);
 });

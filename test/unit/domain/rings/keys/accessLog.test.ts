@@ -147,3 +147,13 @@ it('doesn’t take the rest of a URI for an upstream’s name', () => {
   const log = '/a,b,10.0.0.1:80,f00d\n/c,web,f00d\n/d,-,f00d\n';
   expect(readText(log, { ...URIS, formats }).keys).toEqual(['/a,b', '/c']);
 });
+
+it.each([
+  ['[$time_local]', '[01/Jan/2027:00:00:09 +0100] 10.002', '2026-12-31 23:59 +0100'],
+  ['[$time_local]', '[01/Jan/2027:00:00:09 +0100] 9.900', '2027-01-01 00:00 +0100'],
+  ['$time_iso8601', '2027-01-05T09:00:20-05:00 90.000', '2027-01-05 08:58-05:00'],
+  ['$time_iso8601', '2027-01-05T09:00:20-05:00 3600.000', '2027-01-05 09:00-05:00'],
+])('takes the wait of a request off its %s in %s', (time, line, minute) => {
+  const formats = [{ text: `$request_uri ${time} $request_time`, escape: 'default' } as const];
+  expect(readText(`/a ${line}`, { ...URIS, formats }).listed).toMatchObject([{ minute }]);
+});

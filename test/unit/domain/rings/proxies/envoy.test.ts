@@ -46,7 +46,10 @@ describe('Envoy clusters', () => {
   ])('hashes the metadata %s only if Envoy takes it for a string', (field, name) => {
     const metadata = `metadata: {filter_metadata: {envoy.lb: {${field}}}}, endpoint: `;
     const [pool] = readPools(`- ${CLUSTER.replace('endpoint: ', metadata)}`, 'envoy.yaml');
-    expect(pool && 'servers' in pool && pool.servers.map((it) => it.name)).toEqual([name, undefined]);
+    expect(pool && 'servers' in pool && pool.servers.map((it) => it.name)).toEqual([
+      name,
+      undefined,
+    ]);
   });
 
   it('reads a file in a ConfigMap, with the line of the cluster', () => {

@@ -5,13 +5,15 @@ const route = (modifier: string, path: string, mayPass = false): NginxRoute => (
   modifier,
   path,
   mayPass,
+  mayPassElsewhere: false,
+  isCached: false,
   servesFiles: false,
 });
 
 const PASS = route('', '/', true);
 
 it('follows nginx’s order of locations', () => {
-  const mayReach = compileSite([
+  const findReach = compileSite([
     PASS,
     route('=', '/health'),
     route('^~', '/api/', true),
@@ -19,14 +21,14 @@ it('follows nginx’s order of locations', () => {
     route('', '/茶/'),
   ]);
   const paths = ['/health', '/health/a', '/a.PNG', '/api/a.png', '/\xe8\x8c\xb6/a'];
-  expect(paths.map(mayReach)).toEqual([false, true, false, true, false]);
+  expect(paths.map((path) => findReach(path).mayPass)).toEqual([false, true, false, true, false]);
 });
 
 it.each(['^/(a+)+$', '.*.*.*b', String.raw`^/a+\z`, '[[:alpha:]]', '(?i)a'])(
   'lets a request through if %s would be slow, or mean something else here',
   (pattern) => {
     const path = `/${'a'.repeat(400)}!`;
-    expect(compileSite([PASS, route('~', pattern)])(path)).toBe(true);
-    expect(compileSite([route('', '/'), route('~', pattern, true)])(path)).toBe(true);
+    expect(compileSite([PASS, route('~', pattern)])(path).mayPass).toBe(true);
+    expect(compileSite([route('', '/'), route('~', pattern, true)])(path).mayPass).toBe(true);
   },
 );

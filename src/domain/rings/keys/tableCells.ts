@@ -1,0 +1,60 @@
+/** Splits the rows of a table into cells. */
+
+import { dsvFormat } from 'd3-dsv';
+import { sumOf } from '../../common/arithmetic';
+import { trimKey } from './listedKey';
+
+export type Cells = readonly string[];
+
+/** Returns the rows in a text. It has several only if the file's lines end in CR. */
+export type RowSplitter = (text: string) => Cells[];
+
+export const SEPARATORS = ['\t', ';', ',', '|'];
+
+/** A line that only draws a frame or counts the rows, as in the tables of mysql, psql and Markdown. */
+const FRAME = /^(?=.*--)[-+|:= ]+$|^\(\d+ rows?\)$|^\d+ rows? in set/;
+/** What stands between the cells of other text, such as JSON or `key=count`. A colon alone is part of a key. */
+const PUNCTUATION = /(?:["']:|: |[ \t|=,;"'()[\]{}])+/;
+
+export const countCells = (row: Cells): number => row.filter((cell) => cell !== '').length;
+
+/** Splits CSV with this separator. With `|`, it also takes a frame off. */
+export function splitAt(separator: string): RowSplitter {
+  const format = dsvFormat(separator);
+  const split: RowSplitter = (text) => format.parseRows(text).map((row) => row.map(trimKey));
+  if (separator !== '|') return split;
+
+  return (text) => {
+    const line = trimKey(text);
+    return FRAME.test(line) ? [] : split(/^\|[^]*\|$/.test(line) ? line.slice(1, -1) : line);
+  };
+}
+
+/** Splits a line wherever it may have columns, and drops the punctuation between them. */
+export const splitAtPunctuation = (text: string): Cells =>
+  trimKey(text)
+    .split(PUNCTUATION)
+    .filter((cell) => cell !== '');
+
+/** Returns the first separator that splits most rows. Keys often hold `|`, so headings must show it. */
+export function findSeparator(texts: readonly string[]): string | undefined {
+  return SEPARATORS.find((separator) => {
+    const rows = texts.flatMap(splitAt(separator));
+    const hasWords = rows[0]?.every((cell) => /^[a-z _]+$/i.test(cell));
+    return (
+      2 * sumOf(rows, (row) => Number(row.length > 1)) > rows.length &&
+      (separator !== '|' || hasWords)
+    );
+  });
+}
+
+/** Returns the way of splitting that gives the most rows that fit. Among equals, the strictest wins. */
+export function fitSplitter(texts: readonly string[], fits: (row: Cells) => boolean): RowSplitter {
+  const splitters: RowSplitter[] = [
+    ...SEPARATORS.map(splitAt),
+    (text) => [trimKey(text).split(/:? +/)],
+    (text) => [splitAtPunctuation(text)],
+  ];
+  const score = (split: RowSplitter): number => texts.flatMap(split).filter(fits).length;
+  return splitters.reduce((best, split) => (score(split) > score(best) ? split : best));
+}
