@@ -1,14 +1,16 @@
-import type { DrillStatus } from '../domain/operations/drill/drill';
 import type { DrillSummary } from '../domain/operations/drill/drillText';
 
 export interface ToDrillPage {
   readonly type: 'drill';
   /** Where the program must connect. */
   readonly address: string;
-  readonly status: DrillStatus;
   readonly summary: DrillSummary;
+  /** The subtrees that the user has left out. */
+  readonly ignored: readonly string[];
+  /** Whether the built-in sample program is being tested. */
+  readonly isSample: boolean;
 }
 
 export type FromDrillPage =
-  | { readonly type: 'ready' | 'copyAddress' | 'stop' | 'runAgain' }
-  | { readonly type: 'reveal' | 'ignore'; readonly path: string };
+  | { readonly type: 'ready' | 'copyAddress' | 'stop' | 'runAgain' | 'runSample' }
+  | { readonly type: 'reveal' | 'ignore' | 'include'; readonly path: string };

@@ -33,9 +33,9 @@ describe('Recovery Drill', { tags: 'drill', timeout: 2 * DRILL_MS }, () => {
     await startProgram('recipes');
     await waitForTitle('Outage: under way');
     await workbench.screenshot('drill-running');
-    await waitForTitle('No. Your program doesn’t hold everything again.');
+    await waitForTitle('Your program didn’t restore all of its ephemeral znodes and watches.');
     expect(await page().locator('.problems li').last().innerText()).toMatch(
-      /\/recipes\/party Session expiry: 1 before, 0 after 60 s\. The znode was not created again/,
+      /\/recipes\/party Your program had 1 znode here before the session expiry, and none 60 s later/,
     );
     expect(await accessibilityProblems(workbench)).toEqual([]);
 
@@ -49,7 +49,7 @@ describe('Recovery Drill', { tags: 'drill', timeout: 2 * DRILL_MS }, () => {
     await page().getByRole('button', { name: 'Run Again' }).press('Enter');
     await startProgram('good');
     expect(await readAddress()).toBe(address);
-    await waitForTitle('Yes. Your program holds everything again after each fault.');
+    await waitForTitle('Your program restored its ephemeral znodes and watches after each fault.');
     await workbench.row('good').waitFor();
     await workbench.setTheme('light');
     await workbench.screenshot('drill-back');

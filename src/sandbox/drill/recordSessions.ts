@@ -1,4 +1,8 @@
-import type { SessionEvent, Watch, HeldWatchKind } from '../../domain/operations/drill/holdings';
+import type {
+  SessionEvent,
+  SessionWatchKind,
+  Watch,
+} from '../../domain/operations/drill/sessionResources';
 import type { ZPath } from '../../domain/znodes/path';
 import type { ClientConnection } from '../server/connection';
 import type { Database } from '../server/database';
@@ -7,14 +11,20 @@ import type { TreeTransaction } from '../server/transaction';
 import { parentOf } from '../server/tree';
 import type { Watcher, WatchListener } from '../server/watchTable';
 
+interface SessionListener {
+  readonly record: (event: SessionEvent) => void;
+  readonly onSocket: ClientListener['accepted'];
+  /** Called after a write by a client of one of the sandbox's other servers. */
+  readonly onOtherWrite: (tx: TreeTransaction) => void;
+}
+
 /**
- * Reports what the sessions of one server do. Those of the sandbox's other servers are left out.
+ * Reports what the sessions of one server do.
  * @returns the connection of each session that has one
  */
 export function recordSessions(
   server: SandboxServer,
-  record: (event: SessionEvent) => void,
-  onSocket: ClientListener['accepted'],
+  { record, onSocket, onOtherWrite }: SessionListener,
 ): ReadonlyMap<bigint, Watcher> {
   const { db } = server;
   const sessions = new Set<bigint>();
@@ -45,14 +55,21 @@ export function recordSessions(
     record({ type: 'ended', session });
   };
 
+  db.onUnwatchedRead = (path, session) => {
+    if (sessions.has(session) && isOwnedByAnother(db, path, session)) {
+      record({ type: 'found', session, path: path as ZPath });
+    }
+  };
+
   db.onTransaction = (tx) => {
+    if (tx.attempts.some(({ session }) => !sessions.has(session))) onOtherWrite(tx);
     for (const event of describeTransaction(db, tx, firstZxid ?? 0n)) {
       if (!('session' in event) || sessions.has(event.session)) record(event);
     }
   };
 
   const listen =
-    (oneShotKind: HeldWatchKind): WatchListener =>
+    (oneShotKind: SessionWatchKind): WatchListener =>
     (change, path, watcher, mode) => {
       const session = sessionOf.get(watcher);
       if (session === undefined || connections.get(session) !== watcher) return;
@@ -68,16 +85,21 @@ export function recordSessions(
   return connections;
 }
 
+function isOwnedByAnother({ tree }: Database, path: string, session: bigint): boolean {
+  const owner = tree.get(path)?.owner ?? 0n;
+  return owner !== 0n && owner !== session;
+}
+
 /** @param firstZxid the zxid at which the program first connected */
 function* describeTransaction(
-  { tree }: Database,
+  db: Database,
   { attempts, changes }: TreeTransaction,
   firstZxid: bigint,
 ): Generator<SessionEvent> {
+  const { tree } = db;
   for (const { type, path, session } of attempts) {
-    const owner = tree.get(path)?.owner ?? 0n;
     if (type === 'delete') yield { type: 'released', session, path: path as ZPath };
-    else if (owner !== 0n && owner !== session) {
+    else if (type === 'create' && isOwnedByAnother(db, path, session)) {
       yield { type: 'collided', session, path: path as ZPath };
     }
   }
@@ -85,11 +107,15 @@ function* describeTransaction(
   for (const { type, path } of changes) {
     if (type === 'deleted') yield { type, path: path as ZPath };
 
-    const session = tree.get(path)?.owner ?? 0n;
-    if (type !== 'created' || session === 0n) continue;
+    const znode = tree.get(path);
+    if (!znode || znode.owner === 0n) continue;
+
+    const { owner: session, data } = znode;
+    if (type === 'dataChanged') yield { type: 'updated', path: path as ZPath, data };
+    if (type !== 'created') continue;
 
     const parent = parentOf(path) ?? '/';
     const isSeeded = parent !== '/' && (tree.get(parent)?.czxid ?? firstZxid) < firstZxid;
-    yield { type, session, path: path as ZPath, isSeeded };
+    yield { type, session, path: path as ZPath, data, isSeeded };
   }
 }

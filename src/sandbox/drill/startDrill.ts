@@ -11,7 +11,7 @@ export interface DrillSandbox extends Sandbox {
 
 /** Starts an empty sandbox whose drill waits for a program. Rejects if the port is unavailable. */
 export async function startDrill(
-  options: Pick<SandboxOptions, 'workerFile' | 'port' | 'onProblem' | 'onEnd'>,
+  options: Pick<SandboxOptions, 'workerFile' | 'port' | 'texts' | 'onProblem' | 'onEnd'>,
   drill: DrillOptions,
 ): Promise<DrillSandbox> {
   const sandbox = await startSandbox({ ...options, content: 'empty' });

@@ -26,6 +26,8 @@ export class Database {
   readonly sessions: SessionTracker;
   /** Called after each transaction, even one that failed, and before its watches fire. */
   onTransaction: ((tx: TreeTransaction) => void) | undefined;
+  /** Called when a session reads a znode's stat or value without setting a watch. */
+  onUnwatchedRead: ((path: string, session: bigint) => void) | undefined;
   /** Called before the session's ephemeral znodes are deleted. */
   onSessionClosed: ((id: bigint) => void) | undefined;
   private lastZxid = 0n;

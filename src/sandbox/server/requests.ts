@@ -78,6 +78,7 @@ function exists(db: Database, client: Client, r: JuteReader): WriteReply {
   const watch = r.bool();
   if (path.includes('\0')) throw new ZkError('BadArguments', 'a path must not contain NUL');
   if (watch) db.watches.data.add(path, client, 'oneShot');
+  else db.onUnwatchedRead?.(path, client.sessionId);
 
   const stat = buildStat(existingZnode(db.tree, path));
   client.stats.addReads(path, 0);
@@ -89,6 +90,7 @@ function getData(db: Database, client: Client, r: JuteReader): WriteReply {
   const watch = r.bool();
   const node = getReadableZnode(db, client, path);
   if (watch) db.watches.data.add(path, client, 'oneShot');
+  else db.onUnwatchedRead?.(path, client.sessionId);
   return (w) => {
     w.bytes(node.data);
     writeStat(w, buildStat(node));

@@ -9,9 +9,9 @@ export interface WatchedChange {
   readonly parentAcl: readonly AclEntry[];
 }
 
-/** A client's request to create or delete a znode, whether or not it succeeds. */
+/** A client's request to create, change or delete a znode, whether or not it succeeds. */
 export interface WriteAttempt {
-  readonly type: 'create' | 'delete';
+  readonly type: 'create' | 'update' | 'delete';
   readonly path: string;
   readonly session: bigint;
 }

@@ -97,6 +97,7 @@ export function applySetData(
   caller: Caller,
   request: { readonly path: string; readonly data: Uint8Array; readonly version: number },
 ): ZnodeStat {
+  tx.attempts.push({ type: 'update', path: request.path, session: caller.sessionId });
   const node = requirePermittedZnode(tree, request.path, PERMISSIONS.write, caller);
   requireVersion(node.version, request.version);
   return buildStat(tree.setData(tx, request.path, request.data));
@@ -118,6 +119,7 @@ export function applySetAcl(
 ): ZnodeStat {
   requirePath(request.path);
   const acl = expandAcl(request.acl, caller.identities);
+  tx.attempts.push({ type: 'update', path: request.path, session: caller.sessionId });
   const node = requirePermittedZnode(tree, request.path, PERMISSIONS.admin, caller);
   requireVersion(node.aversion, request.version);
   return buildStat(tree.setAcl(tx, request.path, acl));

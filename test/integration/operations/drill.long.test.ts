@@ -1,6 +1,6 @@
 /** Drills real releases of clients, whose recovery bugs are publicly known. They run side by side. */
 
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -11,12 +11,20 @@ import {
   kafkaProgram,
   nodeProgram,
 } from '../../tools/drill/programs';
+import { findPython } from '../../tools/programs/find.mjs';
 import { zkw } from '../zkwProcess';
 
 const LIMIT_MS = 900_000;
+/** How long the server stays away in a session expiry. The drill counts from the end of that. */
+const EXPIRY_SECONDS = 2;
+
+interface Row extends Record<'path' | 'drop' | 'outage' | 'expiry' | 'reason', string> {
+  readonly seconds: Record<'drop' | 'outage' | 'expiry', number | null>;
+  readonly change: object | null;
+}
 
 interface Report {
-  readonly holdings: readonly Record<'path' | 'drop' | 'outage' | 'expiry' | 'reason', string>[];
+  readonly holdings: readonly Row[];
   readonly ending: string;
   readonly caveats: readonly string[];
 }
@@ -25,7 +33,7 @@ interface Case {
   readonly program: () => string[] | Promise<string[]>;
   readonly options?: () => string[];
   readonly code: number;
-  /** Each holding that is lost or unknown, as `path fault reason`. */
+  /** Each znode or watch that is lost or unknown, as `path fault reason`. */
   readonly problems?: readonly string[];
   readonly ending?: string;
 }
@@ -33,6 +41,15 @@ interface Case {
 let folder: string;
 
 const kazoo = (name: string) => () => kazooProgram(name);
+
+/** The guide's first block of Python is the program, and its second replaces the last two lines. */
+async function manualProgram(version: 'faulty' | 'fixed'): Promise<string[]> {
+  const guide = await readFile('media/docs/operations/recovery-drill.md', 'utf8');
+  const [faulty = '', fix = ''] = guide.match(/(?<=```python.*\n)[^`]*/g) ?? [];
+  const code = version === 'faulty' ? faulty : faulty.replace(/(.*\n){2}$/, fix);
+  return [await findPython('kazoo'), '-I', '-c', code, '{zk}'];
+}
+
 const CASES: Readonly<Record<string, Case>> = {
   'Dubbo 2.7.3': {
     program: () => dubboProgram('2.7.3'),
@@ -69,6 +86,31 @@ const CASES: Readonly<Record<string, Case>> = {
   'exits, with --restart': { program: kazoo('exits'), options: () => ['--restart'], code: 0 },
   idle: { program: kazoo('idle'), code: 3, ending: 'nothingHeld' },
   longjob: { program: kazoo('longjob'), code: 3, problems: ['/longjob/live outage givenUp'] },
+  unnamed: { program: kazoo('unnamed'), code: 1, problems: ['/unnamed/live expiry placeholder'] },
+  empty: { program: kazoo('empty'), code: 1, problems: ['/empty/live expiry emptyValue'] },
+  moved: { program: kazoo('moved'), code: 3, problems: ['/moved/live expiry changed'] },
+  'moved, with --allow-changes': {
+    program: kazoo('moved'),
+    options: () => ['--allow-changes'],
+    code: 0,
+  },
+  checkfirst: {
+    program: kazoo('checkfirst'),
+    code: 1,
+    problems: ['/checkfirst/live outage oldZnode'],
+  },
+  workers: { program: kazoo('workers'), code: 0 },
+  rota: { program: kazoo('rota'), code: 0 },
+  quitter: { program: kazoo('quitter'), code: 1, problems: ['/quitter/live drop stalled'] },
+  member: { program: kazoo('member'), code: 1, problems: ['/member/live expiry notCreated'] },
+  orphan: { program: kazoo('orphan'), code: 1, problems: ['/orphan/live drop leftBehind'] },
+  backlog: { program: kazoo('backlog'), code: 1, problems: ['/backlog/live expiry stalled'] },
+  'the manual’s example': {
+    program: () => manualProgram('faulty'),
+    code: 1,
+    problems: ['/services expiry notCreated'],
+  },
+  'the manual’s example, fixed': { program: () => manualProgram('fixed'), code: 0 },
   zombie: { program: kazoo('zombie'), code: 0 },
   'good, with --import': {
     program: kazoo('good'),
@@ -79,8 +121,8 @@ const CASES: Readonly<Record<string, Case>> = {
 
 async function drill(options: readonly string[], program: readonly string[]) {
   const start = performance.now();
-  const { code, stdout } = await zkw(['drill', ...options, '--', ...program]);
-  return { code, stdout, seconds: (performance.now() - start) / 1000 };
+  const { code, stdout, stderr } = await zkw(['drill', ...options, '--', ...program]);
+  return { code, stdout, stderr, seconds: (performance.now() - start) / 1000 };
 }
 
 const runs = new Map<string, Awaited<ReturnType<typeof drill>>>();
@@ -126,6 +168,26 @@ it('tests the watches of kazoo’s recipes, and names the parents that were impo
   );
   expect(reportOf('good').caveats).toHaveLength(1);
   expect(reportOf('good, with --import').caveats[1]).toContain('/good/live');
+});
+
+it('shows the old and the new name', () => {
+  expect(reportOf('unnamed').holdings[0]?.change).toEqual({
+    fault: 'expiry',
+    part: 'name',
+    before: '10.0.0.1:8080',
+    after: 'None:None',
+  });
+});
+
+it('counts the seconds as the program’s own log does', () => {
+  const logged = runs
+    .get('slow')
+    ?.stderr.match(/(?<=Registered after )[\d.]+/g)
+    ?.at(-1);
+  const { drop, outage, expiry } = reportOf('slow').holdings[0]?.seconds ?? {};
+  console.log(`The drill counted ${EXPIRY_SECONDS} + ${expiry} s, and the program ${logged} s.`);
+  expect([drop, outage]).toEqual([0, 0]);
+  expect(Math.abs(EXPIRY_SECONDS + Number(expiry) - Number(logged))).toBeLessThan(2);
 });
 
 it(

@@ -70,14 +70,18 @@ it('runs no shell, and keeps the program’s output out of its own', async () =>
   expect(stderr).toContain('$HOME; *\n');
 });
 
-it('ends the program and its children on Ctrl+C', ON_POSIX, async () => {
-  const parent = `const { pid } = require('child_process').spawn(process.execPath, ['-e', '${STAY}'], { stdio: 'inherit' });
+it.for(['SIGINT', 'SIGQUIT'] as const)(
+  'ends the program and its children on %s',
+  ON_POSIX,
+  async (signal) => {
+    const parent = `const { pid } = require('child_process').spawn(process.execPath, ['-e', '${STAY}'], { stdio: 'inherit' });
     process.on('SIGTERM', () => {}); console.log('child', pid);`;
-  const drill = spawnZkw(['drill', ...script(parent)], ['ignore', 'pipe', 'pipe']);
-  let output = '';
-  drill.stdout?.on('data', (chunk) => (output += String(chunk)));
-  drill.stderr?.on('data', (chunk) => String(chunk).includes('child') && drill.kill('SIGINT'));
-  // The pipe closes only when both programs have ended, since they have inherited it.
-  const [code] = (await once(drill, 'close')) as [number];
-  expect([code, output]).toEqual([3, expect.stringContaining('The drill was stopped')]);
-});
+    const drill = spawnZkw(['drill', ...script(parent)], ['ignore', 'pipe', 'pipe']);
+    let output = '';
+    drill.stdout?.on('data', (chunk) => (output += String(chunk)));
+    drill.stderr?.on('data', (chunk) => String(chunk).includes('child') && drill.kill(signal));
+    // The pipe closes only when both programs have ended, since they have inherited it.
+    const [code] = (await once(drill, 'close')) as [number];
+    expect([code, output]).toEqual([3, expect.stringContaining('The drill was stopped')]);
+  },
+);

@@ -18,7 +18,13 @@ TOP = f"/{NAME}"
 LIFETIME_SECONDS = 900
 
 logging.disable(logging.CRITICAL)
-zk = KazooClient(ADDRESS, timeout=float(TIMEOUT), connection_retry={"max_tries": -1, "max_delay": 1})
+
+
+def connect():
+    retry = {"max_tries": -1, "max_delay": 1}
+    client = KazooClient(ADDRESS, timeout=float(TIMEOUT), connection_retry=retry)
+    client.start(60)
+    return client
 
 
 def in_background(work):
@@ -42,12 +48,11 @@ def in_each_session(work, delay=0):
     zk.add_listener(lambda state: in_background(renew) if state == "CONNECTED" else None)
 
 
-def lock_in_turns(hold, pause):
+def repeat(job, pause, is_over=lambda: False):
     def loop():
-        while True:
+        while not is_over():
             try:
-                with zk.Lock(f"{TOP}/live"):
-                    time.sleep(hold)
+                job()
             except Exception:
                 pass
             time.sleep(pause)
@@ -55,12 +60,71 @@ def lock_in_turns(hold, pause):
     in_background(loop)
 
 
+def run_locked(client, seconds):
+    with client.Lock(f"{TOP}/live"):
+        time.sleep(seconds)
+
+
+def lock_in_turns(hold, pause):
+    repeat(lambda: run_locked(zk, hold), pause)
+
+
+def list_states(client):
+    states = []
+    client.add_listener(states.append)
+    return states
+
+
+def register_again_as(name, value):
+    contents = [("10.0.0.1:8080", b"10.0.0.1:8080"), (name, value)]
+
+    def create():
+        name, value = contents.pop(0) if len(contents) > 1 else contents[0]
+        zk.create(f"{TOP}/live/{name}", value, ephemeral=True, makepath=True)
+
+    in_each_session(create)
+
+
 def good():
     in_each_session(register)
 
 
 def slow():
-    in_each_session(register, delay=30)
+    """Also logs how long it needed, counted from the loss of its connection."""
+    losses = [time.monotonic()]
+    zk.add_listener(lambda state: losses.append(time.monotonic()) if state == "SUSPENDED" else None)
+
+    def register_and_log():
+        register()
+        print(f"Registered after {time.monotonic() - losses[-1]:.1f} s.", flush=True)
+
+    in_each_session(register_and_log, delay=30)
+
+
+def unnamed():
+    register_again_as("None:None", b"10.0.0.1:8080")
+
+
+def empty():
+    register_again_as("10.0.0.1:8080", b"")
+
+
+def moved():
+    register_again_as("10.0.0.1:8080", b"127.0.0.1:8080")
+
+
+def checkfirst():
+    """Abandons its session in an outage, and then takes that session's znode for its own."""
+    while True:
+        client = connect()
+        if not client.exists(f"{TOP}/live/me"):
+            client.create(f"{TOP}/live/me", ephemeral=True, makepath=True)
+        last_connected = time.monotonic()
+        while time.monotonic() - last_connected < float(TIMEOUT):
+            time.sleep(0.2)
+            if client.connected:
+                last_connected = time.monotonic()
+        client.stop()
 
 
 def once():
@@ -74,6 +138,53 @@ def twice():
 
 def tenth():
     lock_in_turns(hold=0.8, pause=7.2)
+
+
+def workers():
+    for client in [zk, connect(), connect()]:
+        repeat(lambda client=client: run_locked(client, 0.5), 1)
+
+
+def rota():
+    for client in [zk, connect()]:
+        repeat(lambda client=client: run_locked(client, 12), 1)
+
+
+def quitter():
+    """One of its two workers closes its session at the first fault."""
+    other = connect()
+    other.add_listener(lambda state: in_background(other.stop) if state == "CONNECTED" else None)
+    for client in [zk, other]:
+        repeat(lambda client=client: run_locked(client, 0.5), 1)
+
+
+def member():
+    """Registers only once, below the same parent as its lock."""
+    register()
+    lock_in_turns(hold=0.5, pause=2)
+
+
+def orphan():
+    """Skips its release while it is disconnected, and then waits behind its own znode."""
+
+    def job():
+        lock = zk.Lock(f"{TOP}/live")
+        lock.acquire(timeout=1.5)
+        time.sleep(1)
+        if zk.connected:
+            lock.release()
+
+    repeat(job, 1)
+
+
+def backlog():
+    """Stops scheduling jobs when its session expires, but still runs three that were queued."""
+    states = list_states(zk)
+    repeat(lambda: run_locked(zk, 0.5), 2, lambda: "LOST" in states)
+    while states[-2:] != ["LOST", "CONNECTED"]:
+        time.sleep(0.1)
+    for _ in range(3):
+        run_locked(zk, 0.5)
 
 
 def longjob():
@@ -142,7 +253,7 @@ def large():
     in_each_session(register_all)
 
 
-zk.start(60)
+zk = connect()
 zk.ensure_path(f"{TOP}/config")
 kept = globals()[NAME]()
 print("The program has started.", flush=True)

@@ -2,15 +2,17 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import * as l10n from '../../../base/l10n';
 import { DEFAULT_WAIT_MS } from '../../../domain/operations/drill/drill';
-import { summarizeDrill } from '../../../domain/operations/drill/drillText';
 import { idFromName } from '../../../domain/znodes/connection/connection';
 import type { ZPath } from '../../../domain/znodes/path';
 import type { FromDrillPage, ToDrillPage } from '../../../protocol/drill';
+import { SAMPLE_WAIT_MS, startSampleProgram } from '../../../sandbox/drill/sampleProgram';
+import type { SeedZnode } from '../../../sandbox/drill/seed';
 import {
   REPORT_INTERVAL_MS,
   startDrill,
   type DrillSandbox,
 } from '../../../sandbox/drill/startDrill';
+import type { ZkClient } from '../../../zk/api/client';
 import { inBackground } from '../../shared/host/commandContext';
 import { reportError } from '../../shared/host/commands';
 import { Commands, DRILL_VIEW } from '../../shared/host/contributions';
@@ -42,17 +44,24 @@ export function showDrill(services: Services): Promise<void> {
   });
 }
 
+type Program = 'own' | 'sample';
+
 /** A drill's sandbox, and the connection that shows it in the tree. */
 interface Run {
   readonly sandbox: DrillSandbox;
   readonly connectionId: string;
+  readonly ignored: readonly ZPath[];
+  /** The sample program's client, unless the drill tests the user's own program. */
+  readonly sample: ZkClient | undefined;
 }
 
 class DrillPage {
   private run: Run | undefined;
   /** VS Code reloads the page whenever it is revealed. */
   private last: ToDrillPage | undefined;
-  private readonly ignored: ZPath[] = [];
+  private readonly ignored = new Set<ZPath>();
+  /** The znodes that the user has imported or created, from which each run starts. */
+  private seed: readonly SeedZnode[] = [];
   /** The tail of the queue that serializes starts and stops. */
   private queue = Promise.resolve();
 
@@ -71,8 +80,13 @@ class DrillPage {
       case 'stop':
         return run?.sandbox.request('endDrill', { type: 'stopped' });
       case 'ignore':
-        this.ignored.push(message.path as ZPath);
+        this.ignored.add(message.path as ZPath);
         return this.restart();
+      case 'include':
+        this.ignored.delete(message.path as ZPath);
+        return this.restart();
+      case 'runSample':
+        return this.restart('sample');
       case 'runAgain':
         return this.restart();
       case 'reveal':
@@ -84,11 +98,14 @@ class DrillPage {
     }
   }
 
-  /** Starts over with an empty sandbox. */
-  restart(): void {
+  /** Starts over in a new sandbox, which has only the user's own znodes. */
+  restart(program: Program = 'own'): void {
     this.enqueue(async () => {
+      const { run, seed } = this;
+      // The request fails only if the sandbox has crashed, which has been logged.
+      this.seed = (await run?.sandbox.request('readDrillSeed').catch(() => seed)) ?? seed;
       await this.close();
-      await this.open();
+      await this.open(program);
     });
   }
 
@@ -102,20 +119,26 @@ class DrillPage {
     );
   }
 
-  private async open(): Promise<void> {
-    const { connections, globalState, workerFile, log } = this.context;
+  private async open(program: Program): Promise<void> {
+    const { clients, connections, globalState, workerFile, log } = this.context;
+    const isSample = program === 'sample';
+    const ignored = isSample ? [] : [...this.ignored];
     const onProblem = (message: string): void => log.warn(`drill: ${message}`);
     const start = (port: number): Promise<DrillSandbox> =>
       startDrill(
-        { workerFile, port, onProblem, onEnd: onProblem },
-        { waitMs: DEFAULT_WAIT_MS, ignored: this.ignored },
+        { workerFile, port, texts: vscode.l10n.bundle, onProblem, onEnd: onProblem },
+        { waitMs: isSample ? SAMPLE_WAIT_MS : DEFAULT_WAIT_MS, ignored },
       );
+    await clients.load();
     const sandbox = await start(Number(globalState.get(LAST_PORT) ?? 0)).catch(() => start(0));
+    if (this.seed.length > 0) await sandbox.request('seedDrill', this.seed);
+
     const connectionId = idFromName(
       'drill',
       connections.profiles.map(({ id }) => id),
     );
-    const run = { sandbox, connectionId };
+    const sample = isSample ? startSampleProgram(clients.create, sandbox.connectString) : undefined;
+    const run = { sandbox, connectionId, ignored, sample };
     this.run = run;
     this.follow(run).catch((error: unknown) => {
       // Otherwise, it has only been closed during a request.
@@ -137,18 +160,18 @@ class DrillPage {
   }
 
   private async follow(run: Run): Promise<void> {
-    const { sandbox } = run;
+    const { sandbox, ignored, sample } = run;
     while (this.run === run) {
-      const report = await sandbox.request('readDrill');
-      const { status } = report;
+      const summary = await sandbox.request('summarizeDrill');
       this.last = {
         type: 'drill',
         address: sandbox.connectString,
-        status,
-        summary: summarizeDrill(report),
+        summary,
+        ignored,
+        isSample: sample !== undefined,
       };
       this.post(this.last);
-      if (status.name === 'ended') return;
+      if (summary.status.name === 'ended') return;
       await sleep(REPORT_INTERVAL_MS);
     }
   }
@@ -159,6 +182,7 @@ class DrillPage {
     this.run = undefined;
     await this.context.disconnect(run.connectionId);
     this.context.connections.hide(run.connectionId);
+    await run.sample?.close();
     await run.sandbox.stop();
   }
 }

@@ -1,0 +1,132 @@
+/**
+ * Decides which fault comes next, and at what moment.
+ *
+ * A lock's znode appears before its program has the lock, and libraries retry that part themselves,
+ * so the program's own error handling would never run. That is why the connection first drops while
+ * a lock is being taken, and each fault then comes while it is held. A program with several locks
+ * gets a fault again for each lock that it missed.
+ *
+ * A program that is slow to register again may be just as slow to register twice by mistake. If it
+ * turns out to be slower than the first drop allowed for, the connection drops once more at the end.
+ */
+
+import type { ZPath } from '../../znodes/path';
+import { FAULTS, isUnderTest, type DrillFault, type DrillRow } from './expectations';
+import { MAX_MISSED_TURNS } from './parentZnode';
+import type { SessionResources } from './sessionResources';
+import { measureRecoveryMs } from './timeline';
+
+/** Each lock can add a run of every fault, so only this many of the rarest are waited for. */
+const MAX_TARGETS = 3;
+/** For this many turns, a drop waits for the best moment. After that, any held lock will do. */
+const PATIENT_TURNS = 8;
+/** A program doesn't react equally fast each time. */
+const MARGIN_MS = 1_000;
+
+interface Lock {
+  readonly path: ZPath;
+  readonly periodMs: number;
+}
+
+interface Step {
+  readonly fault: DrillFault;
+  readonly moment: 'taking' | 'held';
+  /** The locks that this step has waited for, or has hit by chance. */
+  readonly covered: Set<ZPath>;
+}
+
+export interface PlannedFault extends Step {
+  /** The lock to wait for. Without one, the fault comes at once. */
+  readonly target: Lock | undefined;
+  /** How long the program is known to need before it acts on a fault, or 0. */
+  readonly reactionMs: number;
+}
+
+export class FaultSchedule {
+  private readonly steps: readonly Step[] = [
+    { fault: 'drop', moment: 'taking', covered: new Set() },
+    ...FAULTS.map((fault): Step => ({ fault, moment: 'held', covered: new Set() })),
+  ];
+  /** For each fault that has run, the locks that were held when it came. */
+  private readonly hits = new Map<DrillFault, Set<ZPath>>();
+  private hasRepeatedDrop = false;
+  private targets: readonly Lock[] | undefined;
+
+  constructor(private readonly resources: SessionResources) {}
+
+  /**
+   * Returns undefined if nothing is left to test.
+   * @param observedMs how long the program is observed after a drop, if it loses nothing
+   */
+  planNext(rows: readonly DrillRow[], observedMs: number): PlannedFault | undefined {
+    const tested = rows.filter(isUnderTest);
+    if (tested.length === 0) return undefined;
+
+    const locks = listLocks(tested);
+    this.targets ??= locks.toSorted((a, b) => b.periodMs - a.periodMs).slice(0, MAX_TARGETS);
+    const targets = this.targets.filter(({ path }) => locks.some((lock) => lock.path === path));
+    for (const step of this.steps) {
+      const target = targets.find(({ path }) => !step.covered.has(path));
+      if (target || (step.moment === 'held' && !this.hits.has(step.fault))) {
+        return { ...step, target, reactionMs: 0 };
+      }
+    }
+
+    const reactionMs = findSlowestRegistration(tested);
+    if (this.hasRepeatedDrop || reactionMs + MARGIN_MS < observedMs) return undefined;
+    this.hasRepeatedDrop = true;
+    return { fault: 'drop', moment: 'held', covered: new Set(), target: undefined, reactionMs };
+  }
+
+  /**
+   * Whether the moment has come, or has been awaited for long enough.
+   * @param faultMs how long the fault will last
+   */
+  isDue(planned: PlannedFault & { readonly since: number }, faultMs: number, now: number): boolean {
+    const { fault, moment, target, since } = planned;
+    const parent = target && this.resources.parents.get(target.path);
+    if (!parent) return true;
+
+    const turns = (now - since) / target.periodMs;
+    if (turns > PATIENT_TURNS + MAX_MISSED_TURNS) return true;
+    if (moment === 'taking') return parent.hasNewZnodeSince(since);
+
+    // The session outlives a drop, so a release that fails during one leaves its znode behind.
+    const waitsForRelease = fault === 'drop' && turns < PATIENT_TURNS;
+    return parent.isLockHeld(now, waitsForRelease ? faultMs : Infinity);
+  }
+
+  noteInjected(planned: PlannedFault, rows: readonly DrillRow[], now: number): void {
+    const { fault, moment, target, covered } = planned;
+    const hits = this.hits.get(fault) ?? new Set();
+    this.hits.set(fault, hits);
+    if (target) covered.add(target.path);
+    if (moment === 'taking') return;
+
+    for (const { path } of listLocks(rows)) {
+      if (!this.resources.parents.get(path)?.isLockHeld(now)) continue;
+      hits.add(path);
+      covered.add(path);
+    }
+  }
+
+  wasHeldInEachFault(path: ZPath): boolean {
+    return FAULTS.every((fault) => this.hits.get(fault)?.has(path));
+  }
+}
+
+/** The longest time that the program needed to create a kept znode again after the expiry. */
+function findSlowestRegistration(rows: readonly DrillRow[]): number {
+  let slowestMs = 0;
+  for (const { kind, expected, lanes } of rows) {
+    const isKept = kind === 'ephemerals' && expected.type !== 'none' && expected.amount.count > 0;
+    if (isKept && lanes.expiry) slowestMs = Math.max(slowestMs, measureRecoveryMs(lanes.expiry));
+  }
+
+  return slowestMs;
+}
+
+const listLocks = (rows: readonly DrillRow[]): Lock[] =>
+  rows.flatMap(({ path, expected }) =>
+    expected.type === 'turns' ? [{ path, periodMs: expected.periodMs }] : [],
+  );
