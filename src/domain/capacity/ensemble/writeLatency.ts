@@ -106,7 +106,7 @@ export function solveGroupCommit(input: GroupCommitInput): Result<GroupCommit> {
   const load = rate * append;
   if (load >= 1) {
     const message = l10n.t(
-      'The log cannot append {0} transactions per second that take {1} s each. Stay below {2}/s, or split the data across several ensembles.',
+      'The log cannot append {0} transactions per second that take {1} s each. Stay below {2}/s, or split the data across several ensembles. See “Move, split or restore an ensemble” in the manual.',
       formatNumber(rate, 6),
       formatNumber(append, 6),
       formatNumber(1 / append, 6),

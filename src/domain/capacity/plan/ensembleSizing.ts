@@ -106,11 +106,11 @@ export function explainLargeHeap({ needed, live }: EnsembleSizing['heap']): Prob
   const message =
     live.watches > needed / 3
       ? l10n.t(
-          'Each server would need a heap of {0} GiB, most of it for watches; the limit is 31 GiB. Set fewer watches, use several ensembles, or try watchManagerName=org.apache.zookeeper.server.watch.WatchManagerOptimized, which this plan does not model.',
+          'Each server would need a heap of {0} GiB, most of it for watches; the limit is 31 GiB. Set fewer watches, use several ensembles, or try watchManagerName=org.apache.zookeeper.server.watch.WatchManagerOptimized, which this plan does not model. See “Move, split or restore an ensemble” in the manual.',
           size,
         )
       : l10n.t(
-          'Each server would need a heap of {0} GiB, most of it for data and recent transactions; the limit is 31 GiB. Store less data, or use several ensembles.',
+          'Each server would need a heap of {0} GiB, most of it for data and recent transactions; the limit is 31 GiB. Store less data, or use several ensembles. See “Move, split or restore an ensemble” in the manual.',
           size,
         );
   return problem('heapTooLarge', 'ensemble.memoryBytes', message);
