@@ -27,6 +27,7 @@ import { rows } from './znodes/rows';
 import { treeSelection } from './znodes/selection';
 import { tree } from './znodes/tree';
 import { valueTasks } from './znodes/valueTasks';
+import { writeDataFolder } from './znodes/writeDataFolder';
 
 describe('the development build on the newest VS Code', () => {
   let scene: Scene;
@@ -119,4 +120,5 @@ describe('the development build on the newest VS Code', () => {
     () => guarded,
   );
   environments(() => guarded);
+  writeDataFolder(() => scene);
 });

@@ -1,8 +1,10 @@
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { adler32 } from '../../../src/dataFolder/adler32';
 import { FolderProblems } from '../../../src/dataFolder/findings';
@@ -69,7 +71,72 @@ it('opens a data folder, and seeks in its history', async () => {
   });
 });
 
-function writeSnapshot(folder: string): void {
+it('restores a data folder', async () => {
+  const server = await startStandalone({
+    heap: '1g',
+    startLimitMs: 300_000,
+    jvmFlags: ['-XX:TieredStopAtLevel=4', '-Dzookeeper.snapCount=100000000'],
+  });
+  onTestFinished(() => server.stop());
+  await server.kill();
+  writeSnapshot(join(server.dataDir, 'version-2'), 200);
+  await server.start('serving');
+  const kazoo = await startKazoo(server.connectString, { timeoutSeconds: 10 });
+  const { mzxid } = await kazoo.set('/folder0', 'right');
+  await kazoo.createMany('/folder0/later', MOVE, BYTES);
+  await kazoo.close();
+  await server.kill();
+
+  const output = join(server.dataDir, '../restored');
+  const restore = async (...args: string[]): Promise<Cost> => {
+    await rm(output, { recursive: true, force: true });
+    return measureZkw(['restore', ...args, '--data', server.dataDir, '-o', output]);
+  };
+
+  const whole = await restore('/');
+  const back = await restore('/folder0', '--at', `0x${mzxid.toString(16)}`, '--allow-data-loss');
+  await server.start('serving');
+  const start = readCost(server.pid);
+  const against = 'ZooKeeper’s start';
+  for (const [what, { cpuSeconds, megabytes }] of [
+    ['restore 200,000 znodes', whole],
+    ['set back 10,000 writes among them', back],
+  ] as const) {
+    record({
+      what,
+      unit: 's CPU',
+      ours: cpuSeconds,
+      against,
+      theirs: start.cpuSeconds,
+      target: 1.5,
+    });
+    record({ what, unit: 'MB', ours: megabytes, against, theirs: start.megabytes, target: 1.5 });
+  }
+});
+
+interface Cost {
+  readonly cpuSeconds: number;
+  /** The peak of resident memory. */
+  readonly megabytes: number;
+}
+
+async function measureZkw(args: readonly string[]): Promise<Cost> {
+  const atExit = 'process.on("exit", () => console.error(JSON.stringify(process.resourceUsage())))';
+  const command = [`--import=data:text/javascript,${atExit}`, ZKW, ...args];
+  const { stderr } = await promisify(execFile)(process.execPath, command);
+  const usage = JSON.parse(stderr.trim().split('\n').at(-1) ?? '') as NodeJS.ResourceUsage;
+  const cpuSeconds = (usage.userCPUTime + usage.systemCPUTime) / 1e6;
+  return { cpuSeconds, megabytes: usage.maxRSS / 1024 };
+}
+
+/** Returns what a running process has used so far. See proc(5); a tick is 10 ms. */
+function readCost(pid: number): Cost {
+  const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ').slice(13, 15);
+  const [, kilobytes] = /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? [];
+  return { cpuSeconds: (Number(user) + Number(system)) / 100, megabytes: Number(kilobytes) / 1024 };
+}
+
+function writeSnapshot(folder: string, folderCount = FOLDERS): void {
   const w = new JuteWriter();
   let zxid = FIRST_ZXID;
   const znode = (path: string, bytes: number): void => {
@@ -90,7 +157,7 @@ function writeSnapshot(folder: string): void {
   w.int(0);
   w.int(0);
   for (const path of ['', '/zookeeper', '/zookeeper/quota', '/zookeeper/config']) znode(path, 0);
-  for (let i = 0; i < FOLDERS; i++) {
+  for (let i = 0; i < folderCount; i++) {
     znode(`/folder${i}`, 0);
     for (let n = 0; n < ZNODES / FOLDERS; n++) znode(`/folder${i}/n${n}`, BYTES);
   }

@@ -7,13 +7,13 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cp, mkdir, readdir, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { expect, onTestFinished, test } from 'vitest';
 import { toSteps } from '../../../src/domain/findings/rule';
 import { LOSSY_REMEDIES } from '../../../src/domain/health/rules/lossyRemedies';
 import { type Kazoo, startKazoo } from '../../tools/oracles/kazoo.mjs';
 import { ensureZooKeeper } from '../../tools/zookeeper/install.mjs';
-import { program, zkw } from '../zkwProcess';
+import { restore, tryRestore } from '../operations/restoreSupport';
+import { zkw } from '../zkwProcess';
 import { FAULTS, SMALL_DISK } from './campaign/faults';
 import { type Checked, Lab, run, THREE, within } from './campaign/lab';
 import { forgeCreations, zxidOf } from './forgeCreations';
@@ -110,12 +110,21 @@ const logOf = ({ lab }: Scene) => ['--log', lab.log(N)];
 const checkFiles = async (scene: Scene) =>
   (await scene.lab.check('--data', scene.data())).findings.map(({ rule }) => rule);
 
-/** Returns the last zxid in a data folder, as `zkw sandbox` prints it. */
-async function lastZxid(folder: string): Promise<number> {
-  const sandbox = spawn(process.execPath, [program, 'sandbox', '--data', folder, '--json']);
-  onTestFinished(() => void sandbox.kill());
-  const [line] = (await once(createInterface(sandbox.stdout), 'line')) as [string];
-  return Number((JSON.parse(line) as { zxid: string }).zxid);
+/** Writes the new folder of “Recover an ensemble”: from all folders, or else from an intact one. */
+async function recover(folders: readonly string[]): Promise<string> {
+  let lastError = '';
+  for (const chosen of [folders, ...folders.map((folder) => [folder])]) {
+    const { code, stderr, folder } = await tryRestore(
+      '/',
+      ...chosen.flatMap((it) => ['--data', it]),
+    );
+    if (code === 0) return folder;
+    lastError = stderr;
+  }
+
+  const [, intact = ''] = /set \/ back to (0x\w+)/.exec(lastError) ?? expect.fail(lastError);
+  const flags = ['--at', intact, '--allow-data-loss'];
+  return (await restore('/', '--data', folders.at(-1) ?? '', ...flags)).folder;
 }
 
 /** Returns the `zoo.cfg` line that a remedy gives. */
@@ -224,10 +233,9 @@ const ACTIONS: [
     /follow “Recover an ensemble”/,
     async ({ lab, servers, data }) => {
       await Promise.all(servers.map((n) => lab.kill(n)));
-      const zxids = await Promise.all(servers.map((n) => lastZxid(data('', n))));
-      const newest = data('version-2.before', servers[zxids.lastIndexOf(Math.max(...zxids))]);
+      const recovered = join(await recover(servers.map((n) => data('', n))), 'version-2');
       for (const n of servers) await run('mv', [data('version-2', n), data('version-2.before', n)]);
-      for (const n of servers) await run('cp', ['-a', newest, data('version-2', n)]);
+      for (const n of servers) await run('cp', ['-a', recovered, data('version-2', n)]);
       await Promise.all(servers.map((n) => lab.start(n)));
     },
   ],

@@ -17,6 +17,7 @@ export const REPORTS = join(PROJECT, 'test/output/reports');
 /** The tags of the UI tests. Features share windows, so they are selected by tag and not by file. */
 export const UI_FEATURES = [
   'access',
+  'backups',
   'balance',
   'chinese',
   'churn',
