@@ -165,6 +165,11 @@ export const TASKS: Readonly<Record<string, Task>> = {
     const isUnknown = lacksMemberList(site);
     const text = await site.exits(isUnknown ? 3 : 0, 'check', site.address, '--for=3s');
     expect(text).toContain(isUnknown ? NO_MEMBER_LIST : 'ZooKeeper is working.');
+    // Only the ensemble's servers allow `envi`, which reports the heap since 3.5.
+    if (site.isStandalone || site.isBefore('3.5')) return;
+
+    const { limits } = JSON.parse(await site.read('check', '--json', '--for=1s')) as { limits: { name: string; limit: number }[] };
+    expect(limits.find(({ name }) => name === 'heap')?.limit).toBeLessThanOrEqual(256 * 2 ** 20);
   },
   async load(site) {
     const flags = ['--reads=20/s', '--writes=20/s', '--sessions=3', '--for=2s'];
