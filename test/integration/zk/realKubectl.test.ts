@@ -1,10 +1,11 @@
 /** The real kubectl against a mock cluster: which ports it opens, and how its failures are reported. */
 
+import { pretendToBeWindows } from '../../tools/vitest/pretendToBeWindows';
 import { get } from 'node:http';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { sendFourLetterWord } from '../../../src/zk/admin/fourLetterWords';
 import { type ContextKind, startMockCluster } from '../../tools/access/mockCluster';
-import { listTunnelPorts, pretendToBeWindows } from '../../tools/access/tunnelPorts';
+import { listTunnelPorts } from '../../tools/access/tunnelPorts';
 import { longIt } from '../../tools/vitest/longIt';
 import { saveConnections } from '../../tools/zkw/savedConnections';
 import { freePorts } from '../../tools/zookeeper/ports.mjs';

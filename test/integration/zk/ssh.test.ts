@@ -11,7 +11,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished }
 import { sendFourLetterWord } from '../../../src/zk/admin/fourLetterWords';
 import { connectThroughSsh } from '../../../src/zk/transport/ssh';
 import { startSshServers } from '../../tools/access/ssh.mjs';
-import { pretendToBeWindows } from '../../tools/access/tunnelPorts';
+import { pretendToBeWindows } from '../../tools/vitest/pretendToBeWindows';
 import { saveConnections } from '../../tools/zkw/savedConnections';
 import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';

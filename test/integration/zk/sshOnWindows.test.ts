@@ -1,10 +1,13 @@
 /** The real ssh and sshd, with the code's branches for Windows: open ports, and the number of logins. */
 
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { createSampler } from '../../../src/cli/shared/ensemble';
+import { LiveCheck } from '../../../src/services/health/check/liveCheck';
+import { pretendToBeWindows } from '../../tools/vitest/pretendToBeWindows';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { sendFourLetterWord } from '../../../src/zk/admin/fourLetterWords';
 import { dial } from '../../../src/zk/transport/dial';
 import { startSshServers } from '../../tools/access/ssh.mjs';
-import { listTunnelPorts, pretendToBeWindows } from '../../tools/access/tunnelPorts';
+import { listTunnelPorts } from '../../tools/access/tunnelPorts';
 import { saveConnections } from '../../tools/zkw/savedConnections';
 import { freePorts } from '../../tools/zookeeper/ports.mjs';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
@@ -64,6 +67,19 @@ it('logs in for a query only if the user asked for that one', async () => {
     sendFourLetterWord('127.0.0.1', server.port, 'srvr', { ...through('bastion'), ...options });
   await expect(ask()).rejects.toMatchObject({ code: 'NotAsked' });
   expect(await ask({ mayLogIn: true })).toContain('Mode: standalone');
+  expect(countLogins()).toBe(1);
+});
+
+it('says why Health is unknown, and does not log in to sample', async () => {
+  const route = { connectString: twoHosts(), ...through('bastion') };
+  const { client } = await connected(route.connectString, route);
+  const sampler = createSampler(route, client);
+  onTestFinished(() => sampler.dispose());
+  const live = LiveCheck.of(sampler);
+  for (let count = 0; count < 3; count++) await live.observe();
+  const report = JSON.stringify(live.report);
+  expect(report).toContain('would need a shared port');
+  expect(report).not.toMatch(/responding|"error"/);
   expect(countLogins()).toBe(1);
 });
 

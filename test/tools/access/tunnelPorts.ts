@@ -1,13 +1,6 @@
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
-import { onTestFinished, vi } from 'vitest';
-
-/** Takes the code's branches for Windows, until the test ends. Programs are then found as `NAME.exe`. */
-export function pretendToBeWindows(): void {
-  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32');
-  onTestFinished(() => platform.mockRestore());
-}
 
 /** Asks the kernel for the TCP ports of the `ssh` and `kubectl` whose command lines contain `mark`. */
 export async function listTunnelPorts(mark: string): Promise<number[]> {

@@ -6,9 +6,12 @@ import { UserError } from '../../../base/userError';
 import { sentences } from '../../common/joinText';
 import { capitalize } from '../../common/language';
 import { type EnsembleModel, isUnlisted, modelEnsemble, presenceOf } from './ensembleModel';
-import { type EnsembleSample, hasContact, type MemberSample } from './ensembleSample';
+import { type EnsembleSample, hasContact, isUnqueried, type MemberSample } from './ensembleSample';
 import { isVoting } from './presence';
 import { hasId, nameServers } from './serverNames';
+
+export const explainNoContact = (sample: EnsembleSample): string =>
+  isUnqueried(sample) ? l10n.t('No server was queried.') : l10n.t('No server is responding.');
 
 export const askForOwnAddresses = (): string =>
   l10n.t("List only each server's own address in the connect string.");
@@ -62,7 +65,7 @@ export function nameUnchecked(model: EnsembleModel): string | undefined {
  */
 export function describeUnchecked(sample: EnsembleSample | undefined): string | undefined {
   if (!sample) return undefined;
-  if (!hasContact(sample)) return l10n.t('No server is responding.');
+  if (!hasContact(sample)) return explainNoContact(sample);
 
   const model = modelEnsemble(sample);
   const uncheckedText = nameUnchecked(model);

@@ -138,6 +138,10 @@ export const hasTurnedShared = (
 export const isSilent = ({ kind }: MemberSample): boolean =>
   kind === 'unreachable' || kind === 'notAsked';
 
+/** Whether we queried no server at all, as through a tunnel that may not open a shared port. */
+export const isUnqueried = ({ members }: EnsembleSample): boolean =>
+  members.length > 0 && members.every(({ kind }) => kind === 'notAsked');
+
 /** Whether any server responded. If none did, our own network or tunnel may be down. */
 export const hasContact = ({ members }: EnsembleSample): boolean => !members.every(isSilent);
 

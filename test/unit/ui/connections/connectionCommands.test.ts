@@ -1,3 +1,6 @@
+import type { FixableError } from '../../../../src/ui/shared/host/fixableError';
+import { offerSharedPortIfNeeded } from '../../../../src/ui/shared/host/sharedPortOffer';
+import { pretendToBeWindows } from '../../../tools/vitest/pretendToBeWindows';
 import { generateKeyPairSync } from 'node:crypto';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { Emitter } from '../../../../src/base/event';
@@ -492,6 +495,25 @@ describe('a connection’s commands and Prometheus', () => {
     await world.script(...servers('zk3'), SAVE).editor.duplicate(world.profile('a'));
     expect([listKept('a'), listKept('a-copy')]).toEqual([Object.keys(OWN), []]);
   });
+});
+
+it('remembers an offered shared port, and disconnects when that is withdrawn', async () => {
+  pretendToBeWindows();
+  const entry = { ...LOCAL, addressMap: { '*': 'ssh://bastion' } };
+  world.change([entry]);
+  const { connector, editor } = world.script();
+  await connector.connect(world.profile('local'));
+  const offerPort = (): Promise<void> =>
+    Promise.resolve(world.sessions.opened.at(-1) ?? expect.unreachable()).then(offerSharedPortIfNeeded);
+
+  const { message, fix } = (await offerPort().catch((error: unknown) => error)) as FixableError;
+  expect([message, fix.label]).toEqual([expect.stringContaining('Other users'), 'Open Shared Port']);
+  await editor.edit(world.profile('local'), (fix.argument as { remedy: Remedy }).remedy);
+  expect(world.settings.user).toMatchObject([{ ...entry, allowSharedPort: true }]);
+  await expect(offerPort()).resolves.toBeUndefined();
+
+  world.change([entry]);
+  expect(world.sessions.get('local')).toBeUndefined();
 });
 
 describe('a settings change', () => {

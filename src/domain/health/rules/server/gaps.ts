@@ -1,7 +1,7 @@
 import * as l10n from '../../../../base/l10n';
 import { groupBy } from '../../../common/groupBy';
 import type { RuleGap } from '../../../findings/rule';
-import { describeUnchecked } from '../../monitoring/coverage';
+import { describeUnchecked, explainNoContact } from '../../monitoring/coverage';
 import { type ServerRefusal, hasContact } from '../../monitoring/ensembleSample';
 import {
   type ServerDetails,
@@ -26,9 +26,8 @@ export function findGaps(
 ): RuleGap[] {
   const members = answeringMembers(observations);
   // The servers may be serving others while our own network or tunnel is down.
-  if (!observations.samples.slice(-1).every(hasContact)) {
-    return [{ subject, reason: l10n.t('No server is responding.') }];
-  }
+  const latest = observations.samples.at(-1);
+  if (latest && !hasContact(latest)) return [{ subject, reason: explainNoContact(latest) }];
 
   if (members.length === 0) return [{ subject, reason: l10n.t('No server is serving clients.') }];
 

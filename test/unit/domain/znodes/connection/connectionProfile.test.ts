@@ -118,6 +118,13 @@ describe('mergeProfiles', () => {
     expect(merge(undefined, { ...off })).toMatchObject({ ...off });
   });
 
+  it('takes the consent to a shared port only from the user, for the same gateway', () => {
+    const allowed = { allowSharedPort: true, addressMap: { '*': 'ssh://bastion' } };
+    expect(merge(undefined, allowed)?.allowSharedPort).toBeUndefined();
+    expect(merge(allowed, { addressMap: { '*': 'ssh://other' } })?.allowSharedPort).toBeUndefined();
+    expect(merge(allowed, { addressMap: allowed.addressMap })?.allowSharedPort).toBe(true);
+  });
+
   it('takes undo and Prometheus only from the user, and reports that', () => {
     const entry = { keepUndo: false, prometheus: { url: 'http://theirs' } };
     expect(merge({ prometheus }, entry)).toMatchObject({ keepUndo: true, prometheus });
