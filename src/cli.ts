@@ -1,4 +1,7 @@
+import { reopenElectronConsole } from './cli/electronConsole';
 import { useLocaleLanguage } from './cli/language';
+
+reopenElectronConsole();
 
 // `runCli` deals with failed writes to stdout, which would otherwise be uncaught exceptions.
 process.stdout.on('error', () => undefined);

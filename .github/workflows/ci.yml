@@ -103,6 +103,7 @@ jobs:
       - run: node scripts/package.mjs packages/*.tgz
         shell: bash
 
+  # On Windows, batchArguments.test.ts also passes ^, &, | and % from both PowerShells to zkw.cmd.
   unit:
     strategy:
       fail-fast: false

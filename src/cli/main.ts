@@ -1,8 +1,10 @@
 import { debuglog } from 'node:util';
 import * as l10n from '../base/l10n';
+import { BATCH_LAUNCHER } from '../domain/common/batchLauncher';
 import { maskMessage } from '../domain/znodes/values/maskMessage';
 import { findCommand } from './commandTable';
 import { parseCommandLine } from './parser';
+import { checkBatchArguments } from './shared/batchArguments';
 import { EXIT, UsageError } from './shared/command';
 import { classifyError, type CommandFailure, ERROR_CODES } from './shared/failure';
 import { describeFileError } from './shared/fileError';
@@ -29,7 +31,13 @@ export async function runCli(argv: readonly string[]): Promise<number> {
     failure: undefined,
     messages: [],
   });
-  const code = await runCommand(argv);
+  const checked = checkBatchArguments(argv, process.env[BATCH_LAUNCHER.lineVariable]);
+  // A program that we start may run `zkw` without the launcher.
+  Reflect.deleteProperty(process.env, BATCH_LAUNCHER.lineVariable);
+  const code =
+    checked.kind === 'intact'
+      ? await runCommand(checked.args)
+      : await refuseArguments(argv, checked);
   // `process.exit` discards output that a slow reader hasn't consumed.
   await write('');
   const outputError = getOutputError();
@@ -38,6 +46,19 @@ export async function runCli(argv: readonly string[]): Promise<number> {
   if (hasFailed) printError(l10n.t('Cannot write the output: {0}', outputError.message));
   await flushErrors();
   return hasFailed && code === EXIT.ok ? EXIT.failed : code;
+}
+
+async function refuseArguments(
+  argv: readonly string[],
+  { isOwnShell }: { readonly isOwnShell: boolean },
+): Promise<number> {
+  const message = l10n.t(
+    'Nothing was done, because cmd.exe has changed an argument that has ^, &, |, <, >, %, a quote or a line break. Pass a value with --file. Or put the argument in double quotes, which in PowerShell is {0}.',
+    `'"^a&b"'`,
+  );
+  printError(message);
+  await printJsonError(argv, { code: 'usage' }, message);
+  return isOwnShell ? BATCH_LAUNCHER.abortCode : EXIT.usage;
 }
 
 async function runCommand(argv: readonly string[]): Promise<number> {

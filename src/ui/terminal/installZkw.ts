@@ -1,6 +1,7 @@
 import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as l10n from '../../base/l10n';
+import { BATCH_LAUNCHER } from '../../domain/common/batchLauncher';
 import { shellQuote } from '../../domain/common/shellQuote';
 import {
   USER_SETTINGS_FILE,
@@ -105,17 +106,25 @@ exec ${quote(node)} ${quote(join(folder, 'start.cjs'))} "$@"
 `;
 }
 
-/** PowerShell runs this too. A zkw.ps1 would take precedence, and Windows blocks it by default. */
+/**
+ * PowerShell runs this too. A zkw.ps1 would take precedence, and Windows blocks it by default.
+ * `cli/shared/batchArguments.ts` checks that the arguments have survived cmd.exe.
+ */
 function formatBatchLauncher(installation: ZkwInstallation): string {
   const node = needsNodeVariable(installation)
     ? `%${NODE_VARIABLE}%`
     : installation.node.replaceAll('%', '%%');
+  const { lineVariable, lastArgument, abortCode } = BATCH_LAUNCHER;
   return [
     '@echo off',
+    // Only delayed expansion copies a text without interpreting it. The space keeps the variable set.
+    'setlocal EnableDelayedExpansion',
+    `set "${lineVariable}= !CMDCMDLINE!"`,
     'setlocal DisableDelayedExpansion',
     'set NODE_OPTIONS=',
     'set ELECTRON_RUN_AS_NODE=1',
-    `"${node}" "%~dp0..\\start.cjs" %*`,
+    `"${node}" "%~dp0..\\start.cjs" %* ${lastArgument}`,
+    `if %errorlevel% equ ${abortCode} exit 2`,
     'exit /b %errorlevel%',
     '',
   ].join('\r\n');

@@ -168,7 +168,9 @@ export const TASKS: Readonly<Record<string, Task>> = {
     // Only the ensemble's servers allow `envi`, which reports the heap since 3.5.
     if (site.isStandalone || site.isBefore('3.5')) return;
 
-    const { limits } = JSON.parse(await site.read('check', '--json', '--for=1s')) as { limits: { name: string; limit: number }[] };
+    const { limits } = JSON.parse(await site.read('check', '--json', '--for=1s')) as {
+      limits: { name: string; limit: number }[];
+    };
     expect(limits.find(({ name }) => name === 'heap')?.limit).toBeLessThanOrEqual(256 * 2 ** 20);
   },
   async load(site) {

@@ -87,10 +87,14 @@ async function powerShell(...lines: string[]) {
   return start('pwsh.exe -NoProfile -ExecutionPolicy Bypass -File script.ps1');
 }
 
-/** Runs JavaScript whose imports are relative to `src`. */
-async function startScript(contents: string, variables: Record<string, string> = {}) {
+/** Writes `script.cjs` from JavaScript whose imports are relative to `src`. */
+async function bundleScript(contents: string): Promise<void> {
   const stdin = { contents, resolveDir: join(import.meta.dirname, '../../../src') };
   await build({ stdin, bundle: true, platform: 'node', outfile: at('script.cjs') });
+}
+
+async function startScript(contents: string, variables: Record<string, string> = {}) {
+  await bundleScript(contents);
   return start('node.exe script.cjs', variables);
 }
 
@@ -110,6 +114,25 @@ describe('PowerShell', () => {
     expect(await shell.exitCode, shell.screen()).toBe(0);
     expect(await readFile(at('copy.bin'))).toEqual(binary);
     expect(String(await valueOf('/text'))).toBe(text);
+  });
+
+  // Wine's cmd.exe has no CMDCMDLINE, so the script sets it to the line that Windows would build.
+  it.each([
+    ['^old', 'before'],
+    ['a&mkdir,ran', 'before'],
+    ['%OS%', 'before'],
+    ['"^a&b"', '^a&b'],
+  ])('stores %s as typed, or not at all', async (word, stored) => {
+    const znode = `/typed-${Buffer.from(word).toString('hex')}`;
+    await client.create(path(znode), bytes('before'));
+    const shell = await powerShell(
+      `$env:CMDCMDLINE = 'C:\\Windows\\system32\\cmd.exe /c ""C:\\zkw.cmd" set dev ${znode} ${word}"'`,
+      `zkw set dev ${znode} '${word}'`,
+    );
+    expect(await shell.exitCode, shell.screen()).toBe(stored === 'before' ? 2 : 0);
+    expect(shell.screen().includes('--file')).toBe(stored === 'before');
+    expect(String(await valueOf(znode))).toBe(stored);
+    expect([at('ran'), at(',ran')].filter(existsSync)).toEqual([]);
   });
 
   it('garbles a redirected export, which is then refused', async () => {
@@ -194,6 +217,33 @@ describe('a restart step', () => {
     await rm(at('stopped'));
     await expect.poll(() => existsSync(at('started')), PATIENCE).toBe(true);
   });
+});
+
+it('asks on the console, although Electron has left it no usable streams', async () => {
+  await client.create(path('/electron'), bytes('30'));
+  await writeFile(at('electron.cjs'), `process.versions.electron = '41.0.0';`);
+  const zkw = 'node -r .\\electron.cjs storage\\start.cjs';
+  const lines = [`${zkw} set dev /electron 60`, `${zkw} undo dev <NUL >NUL 2>NUL`];
+  await writeFile(at('electron.cmd'), lines.join('\r\n'));
+  const shell = start('cmd /c electron.cmd');
+  await shell.shows('(y/N)');
+  await shell.press('y\r');
+  expect(await shell.exitCode, shell.screen()).toBe(0);
+  expect(String(await valueOf('/electron'))).toBe('30');
+});
+
+it('reads the console as standard input, although Electron has none', async () => {
+  const contents = `import { reopenElectronConsole } from './cli/electronConsole';
+    process.versions.electron = '41.0.0';
+    reopenElectronConsole();
+    require('readline').createInterface(process.stdin).on('line', (line) => process.exit(Number(line)));
+    console.log('type a number');`;
+  await bundleScript(contents);
+  await writeFile(at('input.cmd'), 'node script.cjs <NUL\r\nexit %errorlevel%\r\n');
+  const shell = start('cmd /c input.cmd');
+  await shell.shows('type a number');
+  await shell.press('7\r');
+  expect(await shell.exitCode, shell.screen()).toBe(7);
 });
 
 it('drills a program that a batch file starts', async () => {

@@ -1,12 +1,12 @@
 /** The real kubectl against a mock cluster: which ports it opens, and how its failures are reported. */
 
-import { pretendToBeWindows } from '../../tools/vitest/pretendToBeWindows';
 import { get } from 'node:http';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { sendFourLetterWord } from '../../../src/zk/admin/fourLetterWords';
 import { type ContextKind, startMockCluster } from '../../tools/access/mockCluster';
 import { listTunnelPorts } from '../../tools/access/tunnelPorts';
 import { longIt } from '../../tools/vitest/longIt';
+import { pretendToBeWindows } from '../../tools/vitest/pretendToBeWindows';
 import { saveConnections } from '../../tools/zkw/savedConnections';
 import { freePorts } from '../../tools/zookeeper/ports.mjs';
 import { emptyServer } from '../emptyServer';

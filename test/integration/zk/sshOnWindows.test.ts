@@ -1,13 +1,13 @@
 /** The real ssh and sshd, with the code's branches for Windows: open ports, and the number of logins. */
 
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { createSampler } from '../../../src/cli/shared/ensemble';
 import { LiveCheck } from '../../../src/services/health/check/liveCheck';
-import { pretendToBeWindows } from '../../tools/vitest/pretendToBeWindows';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { sendFourLetterWord } from '../../../src/zk/admin/fourLetterWords';
 import { dial } from '../../../src/zk/transport/dial';
 import { startSshServers } from '../../tools/access/ssh.mjs';
 import { listTunnelPorts } from '../../tools/access/tunnelPorts';
+import { pretendToBeWindows } from '../../tools/vitest/pretendToBeWindows';
 import { saveConnections } from '../../tools/zkw/savedConnections';
 import { freePorts } from '../../tools/zookeeper/ports.mjs';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';

@@ -114,7 +114,9 @@ function modeItems(): PickItem<CreateMode>[] {
     { label: l10n.t('Ephemeral, sequential'), detail: counterHint, value: 'ephemeralSequential' },
     {
       label: l10n.t('Container'),
-      detail: l10n.t('Deleted after its last child is gone. Since 3.10, also if it gets none for 5 minutes. Requires 3.5 or later.'),
+      detail: l10n.t(
+        'Deleted after its last child is gone. Since 3.10, also if it gets none for 5 minutes. Requires 3.5 or later.',
+      ),
       value: 'container',
     },
     {

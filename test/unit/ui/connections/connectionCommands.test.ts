@@ -1,6 +1,3 @@
-import type { FixableError } from '../../../../src/ui/shared/host/fixableError';
-import { offerSharedPortIfNeeded } from '../../../../src/ui/shared/host/sharedPortOffer';
-import { pretendToBeWindows } from '../../../tools/vitest/pretendToBeWindows';
 import { generateKeyPairSync } from 'node:crypto';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { Emitter } from '../../../../src/base/event';
@@ -12,7 +9,9 @@ import { ConnectionEditor } from '../../../../src/ui/connections/editor';
 import type { TestOutcome } from '../../../../src/ui/connections/testConnection';
 import type { Remedy } from '../../../../src/ui/connections/wizard/remedies';
 import { Commands } from '../../../../src/ui/shared/host/contributions';
+import type { FixableError } from '../../../../src/ui/shared/host/fixableError';
 import { Secrets } from '../../../../src/ui/shared/host/secrets';
+import { offerSharedPortIfNeeded } from '../../../../src/ui/shared/host/sharedPortOffer';
 import { Canceled } from '../../../../src/ui/shared/prompts/prompter';
 import type { ClientOptions } from '../../../../src/zk/api/clientOptions';
 import { ZkError } from '../../../../src/zk/api/errors';
@@ -21,6 +20,7 @@ import { CONNECTED, FakeClient } from '../../../fakes/client';
 import { FakeFiles } from '../../../fakes/files';
 import { ScriptedUser, type Answer } from '../../../fakes/scriptedUser';
 import { enter, moreOptions, NOTHING_FOUND, pick, refused, SAVE } from '../../../fakes/wizard';
+import { pretendToBeWindows } from '../../../tools/vitest/pretendToBeWindows';
 
 /** A fake of the `Sessions` methods that the connector uses. */
 class FakeSessions {
@@ -504,10 +504,15 @@ it('remembers an offered shared port, and disconnects when that is withdrawn', a
   const { connector, editor } = world.script();
   await connector.connect(world.profile('local'));
   const offerPort = (): Promise<void> =>
-    Promise.resolve(world.sessions.opened.at(-1) ?? expect.unreachable()).then(offerSharedPortIfNeeded);
+    Promise.resolve(world.sessions.opened.at(-1) ?? expect.unreachable()).then(
+      offerSharedPortIfNeeded,
+    );
 
   const { message, fix } = (await offerPort().catch((error: unknown) => error)) as FixableError;
-  expect([message, fix.label]).toEqual([expect.stringContaining('Other users'), 'Open Shared Port']);
+  expect([message, fix.label]).toEqual([
+    expect.stringContaining('Other users'),
+    'Open Shared Port',
+  ]);
   await editor.edit(world.profile('local'), (fix.argument as { remedy: Remedy }).remedy);
   expect(world.settings.user).toMatchObject([{ ...entry, allowSharedPort: true }]);
   await expect(offerPort()).resolves.toBeUndefined();
