@@ -77,6 +77,7 @@ it('says why Health is unknown, and does not log in to sample', async () => {
   onTestFinished(() => sampler.dispose());
   const live = LiveCheck.of(sampler);
   for (let count = 0; count < 3; count++) await live.observe();
+
   const report = JSON.stringify(live.report);
   expect(report).toContain('would need a shared port');
   expect(report).not.toMatch(/responding|"error"/);

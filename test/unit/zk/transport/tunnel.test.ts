@@ -1,3 +1,4 @@
+import { Socket } from 'node:net';
 import { expect, it } from 'vitest';
 import { getTunnel } from '../../../../src/zk/transport/tunnel';
 
@@ -46,4 +47,21 @@ it('retries a program that failed to start', async () => {
   await expect(tunnel.connect(() => expect.fail())).rejects.toThrow();
   await expect(tunnel.connect(() => expect.fail())).rejects.toThrow();
   expect(tries).toBe(2);
+});
+
+it('drops a connection that was opened after the program had exited', async () => {
+  const tunnel = getTunnel({
+    name: 'a program that exits after binding',
+    prepare: () => ({
+      command: [process.execPath, '-e', ''],
+      waitForEndpoint: () => Promise.resolve({ port: 0 }),
+    }),
+  });
+  const socket = new Socket();
+  const connecting = tunnel.connect(async () => {
+    await expect.poll(() => tunnel.isActive).toBe(false);
+    return socket;
+  });
+  await expect(connecting).rejects.toThrow('the process exited');
+  expect(socket.destroyed).toBe(true);
 });
