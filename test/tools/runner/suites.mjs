@@ -59,7 +59,12 @@ export const UI_FEATURES = [
   'welcome',
 ];
 
-/** @typedef {{ title: string, message: string }} Failure */
+/**
+ * @typedef {object} Failure
+ * @property {string} title
+ * @property {string} message
+ * @property {{ file: string, name?: string, tags?: string[] }} [test] without a name if the whole file failed
+ */
 /**
  * @typedef {object} Result
  * @property {number} passed
@@ -241,7 +246,11 @@ function vitest(name, includes = () => true, shared = []) {
       args: [...args, ...reporters, ...filters],
     }),
     result: (code, filters, output) =>
-      resultOf(code, output, () => vitestResult(readReport(name), name === 'ui' ? filters : [])),
+      resultOf(code, output, () => {
+        const result = vitestResult(readReport(name), name === 'ui' ? filters : []);
+        const isByName = filters.some((filter) => filter.startsWith('--testNamePattern'));
+        return isByName ? { ...result, skipped: [] } : result;
+      }),
   };
 }
 
@@ -375,14 +384,18 @@ export function vitestResult({ testResults }, tags) {
         result.failed++;
         // The file's message is the cause, and would be lost among the tests that never ran.
         if (isSetupBroken && message) continue;
-        result.failures.push({ title, message: test.failureMessages.join('\n') });
+        result.failures.push({
+          title,
+          message: test.failureMessages.join('\n'),
+          test: { file, name: test.fullName, tags: test.tags },
+        });
       } else result.skipped.push({ title, reason: test.meta.skipReason });
     }
 
     if (status !== 'failed') continue;
     if (result.failed === failedBefore) result.failed++;
     // First, because only the first failures are printed, and this one may explain the others.
-    if (message) result.failures.unshift({ title: file, message });
+    if (message) result.failures.unshift({ title: file, message, test: { file } });
   }
 
   return result;

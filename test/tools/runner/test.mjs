@@ -2,6 +2,7 @@
 // `npm test` installs missing dependencies, runs the quick tests and prints a summary.
 // `npm test -- unit host` runs only those suites, `npm test -- unit path` only the matching test
 // files, and `npm test -- ui tree` only that feature. `check` and `tests` select groups of suites.
+// `npm test -- failed` repeats the tests that failed in the last run, with that run's seed.
 // `npm run test:long` passes `--long`, and takes the names of parts instead.
 
 import { spawn } from 'node:child_process';
@@ -13,6 +14,7 @@ import { ensureModules } from '../ensureModules.mjs';
 import { guard } from '../guard.mjs';
 import { provide } from '../programs/provide.mjs';
 import { supervise } from '../supervise.mjs';
+import { restoreFailedTests, saveFailedTests } from './failedTests.mjs';
 import { runSuites } from './lanes.mjs';
 import { listRuns, LONG_PARTS } from './longParts.mjs';
 import { startProgress, trackProgress } from './progress.mjs';
@@ -52,6 +54,12 @@ function selectParts(parts) {
 }
 
 function selectRuns() {
+  if (args[0] === 'failed') {
+    const failed = restoreFailedTests();
+    if (failed.length === 0) refuse('No test failed in the last run.');
+    return failed;
+  }
+
   if (isInParts) return selectParts(args.slice(1));
   if (!isQuick) return selectSuites(args);
   return QUICK.map((suite) => ({ name: suite.name, suite, filters: [] }));
@@ -77,9 +85,14 @@ const isInParts = args[0] === '--long';
 if (isInParts) process.env['ZKW_LONG'] = '1';
 
 const runs = selectRuns();
+const isLong = Boolean(process.env['ZKW_LONG']);
+// Everyday runs have a fixed seed, so that they can't be flaky.
+if (isLong) process.env['ZKW_SEED'] ??= String(Date.now() % 1_000_000);
+const seedNote = `To generate the same cases again, set ZKW_SEED=${process.env['ZKW_SEED']}.`;
 
 const names = runs.map(({ name }) => name).join(', ');
 console.log(`Running ${names}. The output goes to ${relative(PROJECT, REPORTS)}.`);
+if (isLong) console.log(seedNote);
 startProgress();
 mkdirSync(REPORTS, { recursive: true });
 // Programs install beside the npm packages. `runSuites` asks for them again, and reports any failure.
@@ -97,9 +110,12 @@ if (runs.some(({ suite }) => suite.needsBuild)) {
 }
 
 // Two suites can overlap their idle time. More, or two long ones, would make tests time out.
-const outcomes = await runSuites(runs, isInParts ? 1 : 2, REPORTS);
+const outcomes = await runSuites(runs, isLong ? 1 : 2, REPORTS);
+saveFailedTests(runs, outcomes);
 
 const { text, failed } = summarize(outcomes, /^(true|1)$/i.test(process.env['CI'] ?? ''));
 if (isQuick) console.log('\nThese were the quick tests. For the full run: npm run test:full');
+if (isLong) console.log(`\n${seedNote}`);
+if (failed > 0) console.log('\nTo run only the failed tests again: npm test -- failed');
 console.log(`\n${text}`);
 process.exitCode = failed > 0 ? 1 : 0;
