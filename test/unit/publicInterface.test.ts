@@ -13,9 +13,9 @@ import { listJsonFields } from '../tools/schemas/typedInterface';
 import { readSaved } from './services/znodes/subtree/savedTrees';
 
 const HINT =
-  'The public interface changed. Removing, renaming or retyping anything needs a migration that ' +
-  'keeps the old form working (see media/docs/compatibility.md). After that, or for an addition, ' +
-  'run "npm run schema"';
+  'The public interface changed. Remove, rename or retype something only if users gain from it, ' +
+  'and give the upgrade step in CHANGELOG.md (see media/docs/compatibility.md). After that, or ' +
+  'for an addition, run "npm run schema"';
 const ROOT = join(import.meta.dirname, '../..');
 const readJson = (path: string): unknown => JSON.parse(readFileSync(join(ROOT, path), 'utf8'));
 
