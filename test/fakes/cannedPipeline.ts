@@ -57,6 +57,7 @@ export function cannedPipeline({ plan, changes, outcome, result, ...found }: Can
     journalId: undefined,
     canUndo: false,
     recreated: [],
+    races: [],
     ...result,
   };
   const check = vi.spyOn(pipeline, 'reviewChange').mockClear().mockResolvedValue(review);

@@ -1,6 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { TransactionStep, ZkClient } from '../../../src/zk/api/client';
+import { Writer } from '../../../src/zk/api/writer';
 import { startKazoo, type Kazoo } from '../../tools/oracles/kazoo.mjs';
 import { useTemporaryFolder } from '../../unit/services/znodes/subtree/savedTrees';
 import { emptyServer } from '../emptyServer';
@@ -165,6 +166,118 @@ it('keeps the counter of a moved ID generator', async () => {
   await createQueue('/generator', 250, 0);
   await run('mv', address, '/generator', '/generator2');
   expect(await put('/generator2')).toBe(250);
+});
+
+it('names the folder and fails, if a client takes a number before the counter has caught up', async () => {
+  await createQueue('/raced', 40, 2);
+  const spy = vi.spyOn(Writer.prototype, 'transaction');
+  onTestFinished(() => spy.mockRestore());
+  spy.mockImplementationOnce(async (steps) => {
+    expect(await put('/raced2')).toBe(0);
+    return client.transaction(steps);
+  });
+
+  const { code, stdout, stderr } = await zkw(['cp', address, '/raced', '/raced2', '--json']);
+  expect(code).toBe(1);
+  expect(stderr).toContain('A client used /raced2 before its counter had caught up');
+  expect(JSON.parse(stdout)).toMatchObject({
+    created: 3,
+    complete: false,
+    races: [{ kind: 'lowNumber', path: '/raced2' }],
+    error: { code: 'incomplete' },
+  });
+});
+
+describe('--counters keep', () => {
+  it.each([
+    ['cp', (from: string, to: string) => run('cp', address, from, to, '--counters', 'keep')],
+    [
+      'import',
+      async (from: string, to: string) => {
+        await run('export', address, from, '--output', at('childless.yaml'));
+        return run('import', at('childless.yaml'), address, to, '--counters', 'keep');
+      },
+    ],
+  ])('makes %s keep the counter of a znode without children', async (name, transfer) => {
+    await createQueue(`/keep-${name}/blocks`, 40, 0);
+    expect(await transfer(`/keep-${name}`, `/kept-${name}`)).not.toContain('not preserved');
+    expect(await put(`/kept-${name}/blocks`)).toBe(40);
+  });
+
+  it('advances a counter that an earlier copy has left at 0', async () => {
+    await createQueue('/later/blocks', 40, 0);
+    expect(await run('cp', address, '/later', '/later2')).toContain('not preserved');
+    await run('cp', address, '/later', '/later2', '--counters', 'keep');
+    expect(await put('/later2/blocks')).toBe(40);
+  });
+});
+
+describe('the version of an empty znode', () => {
+  const takeId = async (znode: string) => (await kazoo.set(znode, '')).version;
+  const versionOf = async (znode: string) => (await kazoo.get(znode)).stat.version;
+
+  async function createGenerator(znode: string, version: number, value = ''): Promise<void> {
+    await kazoo.call('ensure_path', [znode]);
+    const step = { type: 'setData', path: path(znode), data: bytes(value), version: -1 } as const;
+    await client.transaction(Array.from({ length: version }, () => step));
+  }
+
+  it.each([
+    ['cp', 5],
+    ['cp', 2_317],
+    ['mv', 5],
+    ['mv', 2_317],
+  ])('survives %s at %i, while that of a value starts over', async (command, version) => {
+    const top = `/version-${command}${version}`;
+    await createGenerator(`${top}/seqid`, version);
+    await createGenerator(`${top}/config`, 9, 'value');
+    await run(command, address, top, `${top}-new`);
+    expect(await takeId(`${top}-new/seqid`)).toBe(version + 1);
+    expect(await versionOf(`${top}-new/config`)).toBe(0);
+  });
+
+  it('goes back with an undone move, including the IDs that were taken since', async () => {
+    await createGenerator('/seq-there', 10);
+    await run('mv', address, '/seq-there', '/seq-back');
+    await createGenerator('/seq-back', 49);
+    expect((await zkwUndo([address])).code).toBe(0);
+    expect([await takeId('/seq-there'), await kazoo.exists('/seq-back')]).toEqual([60, undefined]);
+  });
+
+  it('returns with an undone delete, after which earlier changes can be undone too', async () => {
+    await createGenerator('/seq-deleted', 6, 'value');
+    await run('set', address, '/seq-deleted', '');
+    await run('rm', address, '/seq-deleted');
+    expect((await zkwUndo([address])).code).toBe(0);
+    expect(await versionOf('/seq-deleted')).toBe(7);
+    expect((await zkwUndo([address])).code).toBe(0);
+    expect((await kazoo.get('/seq-deleted')).data.toString()).toBe('value');
+  });
+
+  it('is copied although its ACL forbids writing', async () => {
+    await createGenerator('/seq-fixed', 7);
+    await run('acl', address, '/seq-fixed', 'world:anyone:ra', '--force');
+    await run('cp', address, '/seq-fixed', '/seq-fixed2');
+    expect(await versionOf('/seq-fixed2')).toBe(7);
+    expect(await kazoo.getAcl('/seq-fixed2')).toEqual(await kazoo.getAcl('/seq-fixed'));
+  });
+
+  it('stays as it is in a znode that a copy finds, unless the user wants it kept', async () => {
+    await createGenerator('/seq-from', 30);
+    await createGenerator('/seq-into', 2);
+    const args = ['cp', address, '/seq-from', '/seq-into'];
+    expect(await run(...args)).toContain('The version of /seq-into is not preserved.');
+    expect(await versionOf('/seq-into')).toBe(2);
+    await run(...args, '--counters', 'keep');
+    expect(await versionOf('/seq-into')).toBe(30);
+  });
+
+  it('starts over with --counters reset', async () => {
+    await createGenerator('/seq-reset', 30);
+    const stderr = await run('mv', address, '/seq-reset', '/seq-reset2', '--counters', 'reset');
+    expect(stderr).toContain('The version of /seq-reset2 is not preserved.');
+    expect(await versionOf('/seq-reset2')).toBe(0);
+  });
 });
 
 describe('more than a million numbers', () => {

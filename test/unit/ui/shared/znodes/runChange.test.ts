@@ -254,6 +254,7 @@ describe('the report', () => {
 
   it.each<[string, CannedChange]>([
     ['already created /a again', { result: { recreated: [path] } }],
+    ['used /a before its counter', { result: { races: [{ kind: 'lowNumber' as const, path }] } }],
     ['was overwritten', { outcome: { stop: { reason: 'replaced' } } }],
   ])('warns with “%s”', (text, change) => {
     const [notice] = report(change);
