@@ -63,7 +63,7 @@ interface AccessGain {
 }
 
 /** The permissions that `after` grants and `before` does not. Entries are compared by id. */
-function accessGain(before: Acl, after: Acl): AccessGain {
+export function accessGain(before: Acl, after: Acl): AccessGain {
   let anonymous = 0;
   let users = 0;
   for (const entry of after) {

@@ -61,6 +61,7 @@ export function registerHistory(services: Services): vscode.Disposable {
       else await (await history.get()).goTo(row);
     },
     [Commands.historyRestore]: async (row) => (await history.get()).restore(row),
+    [Commands.historyUndo]: async (row) => (await history.get()).undo(row),
     [Commands.historyChooseFolder]: async () => (await history.get()).chooseFolder(),
     [Commands.historyFilter]: async () => (await history.get()).filter(),
     [Commands.historyRefresh]: async () => (await history.get()).refresh(),

@@ -19,6 +19,7 @@ it.each([
   [Commands.historyShow, 'focused'],
   [Commands.treeRefreshAll, 'none'],
   [Commands.historyRestore, 'none'],
+  [Commands.historyUndo, 'none'],
 ])('takes the dropped row of %s to be: %s', (command, row) => {
   expect(findDroppedRow(contributes.menus, command)).toBe(row);
 });
