@@ -1,12 +1,10 @@
 /** Generates the transaction log of a busy day, in ZooKeeper's own format. */
 
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { Random } from '../../../src/base/random';
-import { adler32 } from '../../../src/dataFolder/adler32';
 import { CREATE_SESSION } from '../../../src/dataFolder/transaction';
 import { JuteWriter } from '../../../src/zk/wire/juteWriter';
 import { OpCode } from '../../../src/zk/wire/protocol';
+import { type LogRecord, writeLogFiles } from './logFiles';
 
 export const HOUR = 3_600;
 const DAY = 24 * HOUR;
@@ -15,8 +13,6 @@ const START_MS = new Date(2026, 11, 23, 8).getTime();
 export const TWO_AM = 18 * HOUR;
 export const NIGHT = ['--since', '2026-12-23 22:00', '--until', '2026-12-24 08:00'];
 const ELECTION = { from: TWO_AM + 600, to: TWO_AM + 628 };
-/** The default `snapCount`. */
-const TRANSACTIONS_PER_FILE = 100_000;
 
 /** `skip` creates and deletes a znode in one transaction, which advances its parent's counter. */
 type Write = 'create' | 'ephemeral' | 'set' | 'acl' | 'delete' | 'skip';
@@ -59,39 +55,17 @@ export class GeneratedLog {
   write(folder: string): number {
     const { from = Infinity, to = Infinity } = this.election ?? {};
     const encoder = new Encoder();
-    const out = new JuteWriter();
-    let name = '';
-    let zxid = 0n;
-    let count = 0;
-    const endFile = (): void => {
-      // Servers pad a log with zeros.
-      for (const word of [0, 0, 0, 0]) out.int(word);
-      writeFileSync(join(folder, 'version-2', name), out.take());
-    };
-
-    mkdirSync(join(folder, 'version-2'), { recursive: true });
+    const records: LogRecord[] = [];
     for (const request of this.requests.sort((a, b) => a.time - b.time)) {
       const time = from <= request.time && request.time < to ? to : request.time;
-      const next = time >= to && zxid < 1n << 32n ? (1n << 32n) + 1n : zxid + 1n;
-      const record = encoder.encode(request, next, START_MS + Math.round(1_000 * time));
-      if (!record) continue;
-
-      zxid = next;
-      if (count++ % TRANSACTIONS_PER_FILE === 0) {
-        if (name !== '') endFile();
-        name = `log.${zxid.toString(16)}`;
-        for (const word of [0x5a4b4c47, 2, 0, 0]) out.int(word);
-      }
-
-      out.long(BigInt(adler32(record, 0, record.length)));
-      out.bytes(record);
-      // An entry ends with the byte `B`.
-      out.int(0x42 << 24);
-      out.truncate(out.length - 3);
+      const last = records.at(-1)?.zxid ?? 0n;
+      const zxid = time >= to && last < 1n << 32n ? (1n << 32n) + 1n : last + 1n;
+      const bytes = encoder.encode(request, zxid, START_MS + Math.round(1_000 * time));
+      if (bytes) records.push({ zxid, bytes });
     }
 
-    endFile();
-    return count;
+    writeLogFiles(folder, records);
+    return records.length;
   }
 }
 

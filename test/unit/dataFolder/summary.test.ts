@@ -38,7 +38,9 @@ function write(log: GeneratedLog): string {
 async function summarize(folder: string, path = '/', options = NIGHT): Promise<string[]> {
   const { code, stdout } = await zkwInProcess(['history', folder, path, '--summary', ...options]);
   expect(code).toBe(0);
-  return stdout.trimEnd().split('\n');
+  // `pastEdit.test.ts` tests the IDs.
+  const lines = stdout.replaceAll(/ {2}\[[\w-]+\]$/gm, '').trimEnd().split('\n');
+  return lines.filter((line) => !line.startsWith('To undo an event'));
 }
 
 /** A log in which one service sets `/app/beat` every ten seconds, unless it is down. */
