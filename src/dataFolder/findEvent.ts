@@ -1,10 +1,6 @@
 import * as l10n from '../base/l10n';
 import { UserError } from '../base/userError';
-import {
-  type EventId,
-  type EventSpan,
-  matchEventId,
-} from '../domain/znodes/episodes/eventSpan';
+import { type EventId, type EventSpan, matchEventId } from '../domain/znodes/episodes/eventSpan';
 import { ScriptSessions } from '../domain/znodes/episodes/scriptSessions';
 import { lineage, type ZPath } from '../domain/znodes/path';
 import { replayHistory } from './history';

@@ -39,7 +39,10 @@ async function summarize(folder: string, path = '/', options = NIGHT): Promise<s
   const { code, stdout } = await zkwInProcess(['history', folder, path, '--summary', ...options]);
   expect(code).toBe(0);
   // `pastEdit.test.ts` tests the IDs.
-  const lines = stdout.replaceAll(/ {2}\[[\w-]+\]$/gm, '').trimEnd().split('\n');
+  const lines = stdout
+    .replaceAll(/ {2}\[[\w-]+\]$/gm, '')
+    .trimEnd()
+    .split('\n');
   return lines.filter((line) => !line.startsWith('To undo an event'));
 }
 
