@@ -108,14 +108,18 @@ export class LoggedSandbox {
       this.session = id;
       this.add(OpCode.closeSession, () => {});
     };
+
     db.onTransaction = (tx) => this.log(tx);
   }
 
   private followTree({ tree }: Database): void {
-    const { add, remove, setData, setAcl } = tree;
+    const add = tree.add.bind(tree);
+    const remove = tree.remove.bind(tree);
+    const setData = tree.setData.bind(tree);
+    const setAcl = tree.setAcl.bind(tree);
     const forgetOnRollback = (tx: TreeTransaction) => tx.record(() => this.operations.pop());
     tree.add = (tx, path, znode) => {
-      const added = add.call(tree, tx, path, znode);
+      const added = add(tx, path, znode);
       const isContainer = znode.lifetime === 'container';
       this.add(isContainer ? OpCode.createContainer : OpCode.create, (w) => {
         w.string(path);
@@ -127,13 +131,15 @@ export class LoggedSandbox {
       forgetOnRollback(tx);
       return added;
     };
+
     tree.remove = (tx, path) => {
-      remove.call(tree, tx, path);
+      remove(tx, path);
       this.add(this.isSweeping ? DELETE_CONTAINER : OpCode.delete, (w) => w.string(path));
       forgetOnRollback(tx);
     };
+
     tree.setData = (tx, path, data) => {
-      const znode = setData.call(tree, tx, path, data);
+      const znode = setData(tx, path, data);
       this.add(OpCode.setData, (w) => {
         w.string(path);
         w.bytes(data);
@@ -142,8 +148,9 @@ export class LoggedSandbox {
       forgetOnRollback(tx);
       return znode;
     };
+
     tree.setAcl = (tx, path, acl) => {
-      const znode = setAcl.call(tree, tx, path, acl);
+      const znode = setAcl(tx, path, acl);
       this.add(OpCode.setACL, (w) => {
         w.string(path);
         writeAcl(w, acl);
