@@ -6,30 +6,15 @@
  * Journal writes overlap our requests, so one seed's story can vary from run to run.
  */
 
-import { isProblems } from '../../../../src/domain/common/problem';
-import { listCopyChanges } from '../../../../src/services/znodes/changes/plans/copyChanges';
-import { planCopy } from '../../../../src/services/znodes/changes/plans/copyPlan';
-import { planDelete } from '../../../../src/services/znodes/changes/plans/deletePlan';
-import { draftReplacement } from '../../../../src/services/znodes/changes/plans/replaceValues';
-import { planSync } from '../../../../src/services/znodes/changes/plans/syncPlan';
-import { scan } from '../../../../src/services/znodes/changes/scan';
-import { differences } from '../../../../src/services/znodes/subtree/difference';
-import { findZnodes } from '../../../../src/services/znodes/subtree/findZnodes';
-import { liveTree } from '../../../../src/services/znodes/subtree/openTree';
 import type { ZkClient } from '../../../../src/zk/api/client';
 import { bytes, path } from '../../engineSupport';
 import { Application, GENERATORS } from './application';
+import { planCommand } from './commands';
 import { Dice } from './dice';
 import { idOf, kindOf, Ledger } from './ledger';
-import { limiter, Runner } from './runner';
+import { Runner } from './runner';
 
 const COMMANDS = ['mv', 'mv', 'mv', 'cp', 'rm', 'rm', 'import', 'replace'] as const;
-
-async function collect<T>(items: AsyncIterable<T>): Promise<T[]> {
-  const all: T[] = [];
-  for await (const item of items) all.push(item);
-  return all;
-}
 
 export class Story {
   private readonly ledger = new Ledger();
@@ -106,33 +91,12 @@ export class Story {
     if (command === 'cp') await this.judgeCopy();
   }
 
-  private async plan(client: ZkClient, isInSteps: boolean, run: number) {
-    const { command } = this;
-    const top = path(this.source);
-    const options = { top, rateLimiter: limiter(), isSourceComplete: true };
-    if (command === 'rm') return planDelete(await scan(client, [top], options));
-    if (command === 'import') {
-      const file = await collect(liveTree(this.theirs, path(`${this.root}/file`), options));
-      const found = await collect(differences(file, liveTree(client, top, options)));
-      return planSync(client, found, options);
-    }
-
-    if (command === 'replace') {
-      const query = { text: 'old', isRegex: false, matchCase: true };
-      const search = { ...options, rules: [], in: 'values', max: Infinity } as const;
-      const found = await collect(findZnodes(client, top, query, search));
-      const draft = await draftReplacement(top, found, { text: 'new', isRegex: false });
-      return { ...(await planSync(client, draft.differences, options)), kind: 'replace' as const };
-    }
-
-    const kind = command === 'mv' ? 'move' : 'copy';
-    const request = { kind, source: top, target: path(this.target) } as const;
-    const copy = await planCopy(client, client, request, options);
-    if (isProblems(copy)) return undefined;
-
-    const conflicts = run === 0 ? 'overwrite' : this.dice.pick(['skip', 'overwrite'] as const);
-    const isOneTransaction = copy.isOneTransaction && !isInSteps;
-    return listCopyChanges({ ...copy, isOneTransaction }, { from: client, conflicts });
+  private plan(client: ZkClient, isInSteps: boolean, run: number) {
+    const { command, source, target, theirs, dice } = this;
+    const request = { command, source, target, file: `${this.root}/file`, theirs, isInSteps };
+    return planCommand(client, request, () =>
+      run === 0 ? 'overwrite' : dice.pick(['skip', 'overwrite'] as const),
+    );
   }
 
   private async undo(): Promise<void> {
