@@ -21,7 +21,11 @@ const MISTAKES: readonly Mistake[] = [
     make: (it) => remove(it, '/customers/acme').then(() => remove(it, '/customers/globex')),
   },
   { top: '/pool', make: (it) => it.set('/pool', '8').then(() => it.set('/pool', '4')) },
-  { top: '/key', make: (it) => it.setAcl('/key', [{ scheme: 'world', id: 'anyone', perms: 'ra' }]), needsForce: true },
+  {
+    top: '/key',
+    make: (it) => it.setAcl('/key', [{ scheme: 'world', id: 'anyone', perms: 'ra' }]),
+    needsForce: true,
+  },
   { top: '/imported', make: (it) => it.create('/imported/a/b', 'new', { makepath: true }) },
   {
     top: '/deploy',
@@ -35,7 +39,9 @@ const MISTAKES: readonly Mistake[] = [
 async function dump(kazoo: Kazoo, path: string): Promise<unknown[]> {
   if (!(await kazoo.exists(path))) return [];
 
-  const znodes: unknown[] = [[path, String((await kazoo.get(path)).data), await kazoo.getAcl(path)]];
+  const znodes: unknown[] = [
+    [path, String((await kazoo.get(path)).data), await kazoo.getAcl(path)],
+  ];
   for (const name of await kazoo.children(path)) znodes.push(await dump(kazoo, `${path}/${name}`));
   return znodes;
 }
@@ -45,7 +51,14 @@ it('undoes other clients’ mistakes exactly', { timeout: 10 * MINUTE_MS }, asyn
   onTestFinished(() => ensemble.stop());
   const open = () => startKazoo(ensemble.connectString, { timeoutSeconds: 40 });
   const [judge, worker] = await Promise.all([open(), open()]);
-  for (const path of ['/pool', '/key', '/deploy/web/conf', '/deploy/web/extra', '/mail', '/queue']) {
+  for (const path of [
+    '/pool',
+    '/key',
+    '/deploy/web/conf',
+    '/deploy/web/extra',
+    '/mail',
+    '/queue',
+  ]) {
     await judge.create(path, '30', { makepath: true });
   }
 
@@ -79,12 +92,21 @@ it('undoes other clients’ mistakes exactly', { timeout: 10 * MINUTE_MS }, asyn
     expect(await dump(judge, top)).not.toEqual(before);
 
     const id = await vi.waitFor(async () => {
-      const { stdout } = await zkwInProcess(['history', dataDir, top, '--since', since, '--summary']);
+      const { stdout } = await zkwInProcess([
+        'history',
+        dataDir,
+        top,
+        '--since',
+        since,
+        '--summary',
+      ]);
       return /\[([\w-]+-[\w-]+)\]$/m.exec(stdout)?.[1] ?? expect.fail(stdout);
     }, MINUTE_MS);
     const undo = ['undo', ensemble.connectString, '--data', dataDir, '--change', id];
     if (needsForce) expect((await zkwInProcess(undo)).code, top).toBe(2);
-    expect(await zkwInProcess([...undo, ...(needsForce ? ['--force'] : [])])).toMatchObject({ code: 0 });
+    expect(await zkwInProcess([...undo, ...(needsForce ? ['--force'] : [])])).toMatchObject({
+      code: 0,
+    });
     await judge.call('sync', ['/']);
     expect(await dump(judge, top), top).toEqual(before);
   }

@@ -38,30 +38,29 @@ export async function planCommand(
   chooseConflicts: () => 'skip' | 'overwrite',
 ) {
   const { command, theirs, isInSteps } = request;
-    const top = path(request.source);
-    const options = { top, rateLimiter: limiter(), isSourceComplete: true };
-    if (command === 'rm') return planDelete(await scan(client, [top], options));
-    if (command === 'import') {
-      const file = await collect(liveTree(theirs, path(request.file), options));
-      const found = await collect(differences(file, liveTree(client, top, options)));
-      return planSync(client, found, options);
-    }
-
-    if (command === 'replace') {
-      const query = { text: 'old', isRegex: false, matchCase: true };
-      const search = { ...options, rules: [], in: 'values', max: Infinity } as const;
-      const found = await collect(findZnodes(client, top, query, search));
-      const draft = await draftReplacement(top, found, { text: 'new', isRegex: false });
-      return { ...(await planSync(client, draft.differences, options)), kind: 'replace' as const };
-    }
-
-    const kind = command === 'mv' ? 'move' : 'copy';
-    const ends = { kind, source: top, target: path(request.target) } as const;
-    const copy = await planCopy(client, client, ends, options);
-    if (isProblems(copy)) return undefined;
-
-    const conflicts = chooseConflicts();
-    const isOneTransaction = copy.isOneTransaction && !isInSteps;
-    return listCopyChanges({ ...copy, isOneTransaction }, { from: client, conflicts });
+  const top = path(request.source);
+  const options = { top, rateLimiter: limiter(), isSourceComplete: true };
+  if (command === 'rm') return planDelete(await scan(client, [top], options));
+  if (command === 'import') {
+    const file = await collect(liveTree(theirs, path(request.file), options));
+    const found = await collect(differences(file, liveTree(client, top, options)));
+    return planSync(client, found, options);
   }
 
+  if (command === 'replace') {
+    const query = { text: 'old', isRegex: false, matchCase: true };
+    const search = { ...options, rules: [], in: 'values', max: Infinity } as const;
+    const found = await collect(findZnodes(client, top, query, search));
+    const draft = await draftReplacement(top, found, { text: 'new', isRegex: false });
+    return { ...(await planSync(client, draft.differences, options)), kind: 'replace' as const };
+  }
+
+  const kind = command === 'mv' ? 'move' : 'copy';
+  const ends = { kind, source: top, target: path(request.target) } as const;
+  const copy = await planCopy(client, client, ends, options);
+  if (isProblems(copy)) return undefined;
+
+  const conflicts = chooseConflicts();
+  const isOneTransaction = copy.isOneTransaction && !isInSteps;
+  return listCopyChanges({ ...copy, isOneTransaction }, { from: client, conflicts });
+}
