@@ -121,9 +121,10 @@ export async function readRingFileFacts(
   }
 
   const path = await resolveReference(file, members.file);
-  return members.pool === undefined
-    ? { members: await readServerFile(path) }
-    : toPoolFacts(await loadNamedPool(path, members.pool));
+  if (members.pool === undefined) return { members: await readServerFile(path) };
+
+  const pool = await loadNamedPool(path, members.pool);
+  return { ...toPoolFacts(pool), source: pool.source };
 }
 
 /** Lists the folders that may be a ring file's workspace, from the current one down to its own. */

@@ -1,5 +1,6 @@
 /** *Edit File…* turns a ring's preview into one unsaved edit of the proxy's file. */
 
+import { posix } from 'node:path';
 import * as vscode from 'vscode';
 import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
@@ -8,6 +9,7 @@ import { computeMinimalEdit } from '../../domain/common/minimalEdit';
 import { sharePercent } from '../../domain/rings/placement/loadLevel';
 import type { PoolEdit } from '../../domain/rings/proxies/edit/editPool';
 import { displayName } from '../../domain/znodes/displayName';
+import { readHaproxyNeighbors } from '../../services/rings/haproxyNeighbors';
 import { createTextEdit, findColumnShowing } from '../shared/host/editors';
 import { showOrOffer } from '../shared/host/focus';
 import { findTutorialGroup } from '../shared/host/tour';
@@ -15,6 +17,7 @@ import type { Prompter } from '../shared/prompts/prompter';
 import { askForEdit } from './askForEdit';
 import type { RingController } from './controller';
 import type { RingFolder } from './folder';
+import { openNearbyFiles } from './poolEditing';
 
 /** Long enough for a page's late report of its focus, and too short for the user to go back there. */
 const LATE_FOCUS_MS = 400;
@@ -30,8 +33,9 @@ export async function editFile(
 
   const { file, pool } = members;
   const document = await vscode.workspace.openTextDocument(await folder.resolve(file));
+  const neighbors = await readHaproxyNeighbors(posix.basename(file), openNearbyFiles(folder, file));
   const text = document.getText();
-  const edit = await askForEdit(ui, { text, file, pool }, whatIf);
+  const edit = await askForEdit(ui, { text, file, pool, neighbors }, whatIf);
   if (document.isClosed || document.getText() !== text) {
     throw new UserError(l10n.t('{0} has changed meanwhile. Try again.', displayName(file)));
   }

@@ -1,6 +1,8 @@
 /** Tracks the edits that a ring page can make to its pool's file, and those that are unsaved. */
 
+import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { decodeTextFileLeniently } from '../../domain/common/textFile';
 import { isEmptyWhatIf } from '../../domain/rings/placement/whatIf';
 import { resolvePreset } from '../../domain/rings/presetChoice';
 import { findEditObstacle } from '../../domain/rings/proxies/edit/openPool';
@@ -10,6 +12,8 @@ import { readPools } from '../../domain/rings/proxies/readPools';
 import { listWarnings } from '../../domain/rings/proxies/reasons';
 import { contradictsSource } from '../../domain/rings/ringState';
 import type { RingSettings } from '../../domain/rings/settings';
+import type { NearbyFiles } from '../../services/rings/nginxContext';
+import type { RingFolder } from './folder';
 import type { MembershipState } from './memberWatcher';
 
 /** Whether the page offers *Edit File…*. */
@@ -47,4 +51,16 @@ export function findSavedPool(
 
   const otherPools = describeOtherPools(saved, edited, readPools(texts.edited, file));
   return { ...saved, warnings: [...edited.warnings, ...listWarnings(otherPools)], log: edited.log };
+}
+
+/** Gives access to the files around a pool's file, as far as they are in the ring's folder. */
+export function openNearbyFiles(
+  folder: Pick<RingFolder, 'read' | 'list'>,
+  file: string,
+): NearbyFiles {
+  const locate = (path: string): string => posix.join(posix.dirname(file), path);
+  return {
+    read: async (path) => decodeTextFileLeniently(await folder.read(locate(path))),
+    list: (path) => folder.list(locate(path)),
+  };
 }

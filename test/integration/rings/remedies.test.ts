@@ -109,3 +109,25 @@ describe('a pool without failover', () => {
     expect(answer.lines[1]).toMatch(/^This pool has no failover\. .*auto_eject_hosts/);
   });
 });
+
+describe('hot keys that together exceed the goal', () => {
+  const pool = nginx('hash $request_uri consistent;', ['', '', '', '', '']);
+  const toKeys = (...hot: string[]): string[] => [
+    'key,count',
+    ...hot.map((key) => `${key},330`),
+    ...Array.from({ length: 700 }, (_, i) => `/page/${i},2`),
+  ];
+
+  it('get no count, since that would hold only for lucky addresses', async () => {
+    const { serversToAdd, lines } = await ask(pool, 2_500, toKeys('/sale', '/offer'));
+    expect(serversToAdd).toBeNull();
+    expect(lines[0]).toMatch(/The keys “\/\w+”, “\/\w+” together take 80% of a server’s capacity/);
+    expect(lines[0]).toContain('Cache them in front of the pool');
+  });
+
+  it('stay text, although they look like our markup', async () => {
+    const { lines } = await ask(pool, 2_500, toKeys('/[[a]]', '/`b`'));
+    expect(lines[0]).toContain('“/%5B[a]]”');
+    expect(lines[0]).toContain('“/%60b%60”');
+  });
+});

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { type Sandbox, startSandbox } from '../../../src/sandbox/start';
 import { createNodeClient } from '../../../src/zk/engine/nodeClient';
 import { openPage } from '../../unit/ui/rings/liveRing';
-import { zkwInProcess } from '../zkwProcess';
+import { zkwInProcess, zkwInShell } from '../zkwProcess';
 
 const ROOT = join(import.meta.dirname, '../../..');
 const KEYS = Array.from({ length: 30 }, (_, i) => `${i}:user`);
@@ -190,4 +190,14 @@ it.each([
     clusters: [{ name: 'c', type: 'STRICT_DNS', lb_policy: 'RING_HASH', hosts }],
   });
   expect(await json('place', '--pool', file, 'user:42')).toMatchObject(expected);
+});
+
+it('edits a pool that comes through a pipe, but can’t save it there', async () => {
+  const text = 'backend web\\n balance uri\\n server s1 a:80\\n server s2 b:80\\n';
+  const line = `printf '${text}' | "$0" "$@" 2>&1 || true`;
+  const args = ['ring', 'edit', '--pool', '/dev/stdin', '--drain', 's2'];
+  expect((await zkwInShell(line, args)).stdout).toContain('+ server s2 b:80 weight 0');
+  expect((await zkwInShell(line, [...args, '--write'])).stdout).toContain(
+    'nothing was saved, because /dev/stdin is a pipe',
+  );
 });

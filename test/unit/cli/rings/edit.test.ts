@@ -1,8 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { applyPatch } from 'diff';
 import { afterAll, describe, expect, it } from 'vitest';
+import { savePoolFile } from '../../../../src/cli/rings/poolFile';
 import { zkwInProcess } from '../../../integration/zkwProcess';
 
 const folder = mkdtempSync(join(tmpdir(), 'zkw-ring-edit-'));
@@ -259,5 +260,142 @@ it('moves the keys of a Redis pool only within --limit', async () => {
   expect(JSON.parse(allowed.stdout)).toMatchObject({
     moved: expect.closeTo(0.2, 1) as number,
     written: true,
+  });
+});
+
+it.each([
+  ['HAProxy', haproxy(2, undefined, '  server b1 10.0.0.9:80 backup\n'), 'b1', 'backup weight 0'],
+  ['nginx', nginx('server 10.0.0.9:80 backup;'), '10.0.0.9:80', 'backup down;'],
+])('drains a backup in %s', async (_, text, server, expected) => {
+  expect((await edit(text, `--drain ${server}`)).text).toContain(expected);
+});
+
+it('leaves a backup usable when a new server relieves it', async () => {
+  const text = haproxy(1, () => 'check disabled', '  server b1 10.0.0.9:80 backup\n');
+  const options = ['--add', '10.0.0.5:80', '--name', 's5'];
+  const edited = await edit(text, options);
+  expect(edited.text).toContain('server b1 10.0.0.9:80 backup\n');
+  expect(edited.text).toContain('server s5 10.0.0.5:80\n');
+});
+
+it.each([
+  [
+    'upstream web {\n  server 10.0.0.1:80;\n  server 10.0.0.2:80 backup;\n}\n',
+    '--remove 10.0.0.1:80',
+    'needs a server that isn’t a backup',
+  ],
+  [haproxy(2), '--add 10.0.0.300:80 --name s3', 'is not a host:port'],
+  [twemproxy(), '--add 10.0.0.300', 'is not a host:port'],
+])('writes nothing that the proxy can’t use: %j %s', async (text, options, reason) => {
+  const result = await edit(text, options);
+  expect(result.stderr).toContain(reason);
+  expect(result.text).toBe(text);
+});
+
+describe('with rates', () => {
+  const rates = (requests: number): string =>
+    `--requests ${requests} --capacity 100 --set release=usual`;
+
+  it('saves an improvement, although the pool is still not enough', async () => {
+    const { code, stdout, text } = await edit(
+      haproxy(6),
+      `--add 10.0.0.7:80 --name s7 ${rates(600)}`,
+    );
+    expect(stdout).toMatch(/After this edit:\nAre these servers enough\? No\./);
+    expect(code).toBe(0);
+    expect(applyPatch(haproxy(6), stdout)).toBe(text);
+    expect(text).toContain('s7');
+  });
+
+  it('saves an edit that makes the pool busier, as long as it is enough', async () => {
+    const { code, stdout, text } = await edit(haproxy(6), `--remove s6 ${rates(100)} --json`);
+    expect(JSON.parse(stdout)).toMatchObject({ written: true, headroom: { verdict: 'enough' } });
+    expect([code, text]).toEqual([0, haproxy(5)]);
+  });
+
+  it.each([
+    [haproxy(6), '--remove s6', 300, /takes the busiest server from \d+% to \d+% of its capacity/],
+    [haproxy(2), '--remove s2', 90, /leaves one server, at 90% of its capacity/],
+    [
+      haproxy(6, (n) => `check cookie s${n}`, '  cookie ID insert\n'),
+      '--remove s6',
+      400,
+      /from 80%/,
+    ],
+  ])('refuses to leave the pool worse and not enough: %#', async (text, change, load, reason) => {
+    const result = await edit(text, `${change} ${rates(load)}`);
+    expect(result).toMatchObject({ code: 1, text });
+    expect(result.stderr).toMatch(reason);
+    expect(result.stderr).toContain('nothing was saved');
+  });
+
+  it('judges the real addresses with the given keys', async () => {
+    const keys = join(folder, 'keys.csv');
+    writeFileSync(keys, 'key,count\n/a,500\n/b,500\n');
+    const pool = nginx('hash $request_uri consistent;');
+    const add = (host: number) =>
+      edit(pool, `--add 10.0.0.${host}:80 --keys ${keys} --requests 100 --capacity 100 --json`);
+    const { headroom } = JSON.parse((await add(4)).stdout) as { headroom: object };
+    const edited = ['--pool', join(folder, 'proxy.conf'), '--keys', keys, '--json'];
+    const shares = await zkwInProcess([
+      'ring',
+      'shares',
+      ...edited,
+      '--requests=100',
+      '--capacity=100',
+    ]);
+    expect(readFileSync(join(folder, 'proxy.conf'), 'utf8')).toContain('10.0.0.4:80');
+    expect(JSON.parse(shares.stdout)).toMatchObject({ headroom });
+  });
+});
+
+describe('in a folder of several HAProxy files', () => {
+  const RULE = 'frontend front\n  acl up srv_is_up(web/s1)\n';
+
+  async function removeFirst(own: string, other: string, text: string) {
+    const root = mkdtempSync(join(folder, 'split-'));
+    mkdirSync(join(root, 'conf.d'));
+    writeFileSync(join(root, own), haproxy(3));
+    writeFileSync(join(root, other), text);
+    const options = ['--pool', join(root, own), '--remove', 's1', '--write'];
+    const { stderr } = await zkwInProcess(['ring', 'edit', ...options]);
+    return { stderr, isKept: readFileSync(join(root, own), 'utf8').includes('s1') };
+  }
+
+  it.each([
+    ['conf.d/20-web.cfg', 'conf.d/10-front.cfg', RULE, '10-front.cfg'],
+    ['conf.d/20-web.cfg', 'haproxy.cfg', RULE, '../haproxy.cfg'],
+    ['haproxy.cfg', 'conf.d/a.cfg', 'backend tls\n  server a a:1 track web/s1\n', 'conf.d/a.cfg'],
+  ])('keeps a server of %s that %s refers to', async (own, other, text, shown) => {
+    const { stderr, isKept } = await removeFirst(own, other, text);
+    expect(stderr).toContain(`Line 2 of ${shown} uses s1.`);
+    expect(isKept).toBe(true);
+  });
+
+  it.each([
+    ['another configuration with the same backend', 'staging.cfg', RULE + haproxy(3)],
+    ['a file that HAProxy doesn’t load', 'front.cfg.bak', RULE],
+    ['a rule about another server', 'front.cfg', RULE.replace('s1', 's10')],
+  ])('is not stopped by %s', async (_, other, text) => {
+    expect((await removeFirst('haproxy.cfg', other, text)).isKept).toBe(false);
+  });
+});
+
+describe('saving', () => {
+  const file = join(folder, 'shared.cfg');
+
+  it('refuses a file that has changed since it was read', async () => {
+    writeFileSync(file, haproxy(4));
+    await expect(savePoolFile(file, haproxy(3), haproxy(2))).rejects.toThrow('has changed');
+    expect(readFileSync(file, 'utf8')).toBe(haproxy(4));
+  });
+
+  it('lets only one of several simultaneous edits through, and leaves no lock', async () => {
+    writeFileSync(file, haproxy(3));
+    const edits = [4, 5, 6, 7].map((count) => haproxy(count));
+    const results = await Promise.allSettled(edits.map((it) => savePoolFile(file, haproxy(3), it)));
+    const saved = edits.filter((_, i) => results[i]?.status === 'fulfilled');
+    expect(saved).toEqual([readFileSync(file, 'utf8')]);
+    expect(readdirSync(folder).filter((name) => name.includes('shared'))).toEqual(['shared.cfg']);
   });
 });

@@ -4,7 +4,10 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import type { RingValues } from '../../../../src/cli/rings/resolveRing';
 import { resolveRingChange } from '../../../../src/cli/rings/ringAfter';
+import { withSize } from '../../../../src/domain/rings/placement/appliedChanges';
+import { zkwInProcess } from '../../../integration/zkwProcess';
 import { servers } from '../../domain/rings/placement/place';
+import { CONSISTENT_URI, haproxy } from './askHeadroom';
 
 const folder = mkdtempSync(join(tmpdir(), 'zkw-after-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -41,4 +44,26 @@ it.each([
   const pool = save('sized', { whatIf: { added: ['new1:80', 'new2:80'], size } });
   const { after } = await resolveRingChange({ pool } as RingValues, undefined);
   expect(after.servers).toHaveLength(expected);
+});
+
+it('ends a stored fix once the pool has other servers', async () => {
+  const countAfter = async (madeFor: number): Promise<number> => {
+    const whatIf = withSize({ removed: [], added: ['new1:80', 'new2:80'] }, servers(madeFor));
+    const pool = save('fixed', { whatIf });
+    return (await resolveRingChange({ pool } as RingValues, undefined)).after.servers.length;
+  };
+
+  expect([await countAfter(3), await countAfter(2)]).toEqual([5, 3]);
+});
+
+it('moves as much for a ring file’s what-if as zkw ring edit does', async () => {
+  const config = join(folder, 'haproxy.cfg');
+  writeFileSync(config, haproxy(6, CONSISTENT_URI));
+  const members = { file: 'haproxy.cfg', pool: 'web' };
+  const pool = save('edited', { members, whatIf: { removed: ['s1'] } });
+  const move = await zkwInProcess(['ring', 'move', '--pool', pool, '--json']);
+  const edit = await zkwInProcess(['ring', 'edit', '--pool', config, '--remove', 's1', '--json']);
+  const [previewed, edited] = [move, edit].map((it) => JSON.parse(it.stdout) as { moved: number });
+  expect(previewed?.moved).toBeCloseTo(edited?.moved ?? NaN, 6);
+  expect(move.stderr).toContain('by hand, 98% of the hash space moves');
 });

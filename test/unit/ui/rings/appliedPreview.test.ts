@@ -98,20 +98,6 @@ describe.each([1, 3])('when %i of three previewed servers join, four become seve
     expectSeven(controller);
   });
 
-  it.each([
-    ['a restored window', JSON.stringify],
-    ['a reopened ring file', writeRingFile],
-  ])('in %s', async (_, store: (settings: RingSettings) => string | undefined) => {
-    const stored = store((await createFolder(upstream(4)).preview(POOL, FIX)).settings) ?? '';
-    const { open } = createFolder(upstream(4 + joined));
-    expectSeven(await open(POOL, readRingFile(stored).settings));
-
-    // The ring file can also get its what-if while it is open, as on a Git checkout.
-    const controller = await open(POOL);
-    controller.applyFile(readRingFile(stored));
-    expectSeven(controller);
-  });
-
   it('in a typed list', async () => {
     const controller = await createFolder('').preview({ servers: list(4) }, FIX);
     controller.applyUserSettings({
@@ -129,6 +115,61 @@ describe.each([1, 3])('when %i of three previewed servers join, four become seve
     await until(() => expect(controller.members).toHaveLength(4 + joined));
     expectSeven(controller);
   });
+});
+
+describe.each([
+  ['a restored window', JSON.stringify],
+  ['a reopened ring file', writeRingFile],
+])('a fix in %s', (_, store: (settings: RingSettings) => string | undefined) => {
+  const storeFix = async (whatIf: WhatIf) =>
+    readRingFile(store((await createFolder(upstream(4)).preview(POOL, whatIf)).settings) ?? '');
+  const weights = { '10.0.0.2:80': 3 };
+
+  it.each([
+    ['stays while the pool is the same', upstream(4), 7],
+    ['ends once a server has joined', upstream(5), 5],
+    ['ends once all have joined', upstream(7), 7],
+    ['stays ended if a server then leaves', upstream(6), 6],
+    ['ends if one has joined and another has left', upstream(4).replace('.1:', '.9:'), 4],
+  ])('%s', async (_, text, expected) => {
+    const stored = await storeFix({ ...FIX, weights });
+    const { open } = createFolder(text);
+    const reopened = await open(POOL, stored.settings);
+    expect(countServers(reopened)).toBe(expected);
+    expect(reopened.settings.whatIf.weights).toEqual(weights);
+
+    // The ring file can also get its what-if while it is open, as on a Git checkout.
+    const controller = await open(POOL);
+    controller.applyFile(stored);
+    expect(countServers(controller)).toBe(expected);
+  });
+
+  it('leaves a server that the user has typed', async () => {
+    const { settings } = await storeFix({ removed: [], added: ['10.0.0.9:80', 'new1:80=1'] });
+    const controller = await createFolder(upstream(3)).open(POOL, settings);
+    expect(controller.settings.whatIf.added).toEqual(['10.0.0.9:80']);
+  });
+});
+
+it('restores a fix that was previewed while one of its servers joined', async () => {
+  const { preview, write, open } = createFolder(upstream(4));
+  const controller = await preview(POOL, FIX);
+  await write(upstream(5));
+  expect(countServers(await open(POOL, structuredClone(controller.settings)))).toBe(7);
+});
+
+it('fills a stored what-if that has only a size up to that size', async () => {
+  const whatIf = { ...FIX, size: 7 };
+  expect(countServers(await createFolder(upstream(5)).open(POOL, { whatIf }))).toBe(7);
+});
+
+it('previews the edit of a proxy’s file, and says what the same change moves by hand', async () => {
+  const servers = list(6).map(({ address }, i) => `  server s${i + 1} ${address}\n`);
+  const text = `backend web\n  balance uri\n  hash-type consistent\n${servers.join('')}`;
+  const members = { file: 'haproxy.cfg', pool: 'web' };
+  const { result } = await createFolder(text).preview(members, { removed: ['s1'], added: [] });
+  expect(result?.afterView?.moved).toBeCloseTo(0.18, 2);
+  expect(result?.afterView?.byHandWarning).toContain('by hand, 98% of the hash space moves');
 });
 
 it('keeps the new servers while a registered one leaves and returns', async () => {

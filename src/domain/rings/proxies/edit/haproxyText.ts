@@ -6,7 +6,15 @@ import { OTHER_SECTIONS } from '../haproxyConfig';
 import { FLAG_KEYWORDS, pairServerKeywords } from '../haproxyKeywords';
 import { tokenizeLines, type WordLine } from '../haproxyLines';
 import type { PoolLocation, PoolRing, WordSpan } from '../pool';
-import type { EditLimits, PlannedMethod, EditedServer, PoolText, ListedLine } from './poolText';
+import type {
+  EditLimits,
+  PlannedMethod,
+  EditedServer,
+  NeighborFile,
+  PoolText,
+  ListedLine,
+  ServerUse,
+} from './poolText';
 import { addAfter, insert, joinSpans, replace, type TextEdit } from './textEdits';
 
 /** A section, and the file around it. */
@@ -37,7 +45,7 @@ export function readHaproxyText(text: string, pool: PoolLocation & PoolRing): Po
 
     const spans = findParameters(line, LEADING_WORDS);
     const parameters = sliceAll(text, spans);
-    for (const name of ['weight', 'id']) parameters.delete(name);
+    for (const name of ['weight', 'id', 'backup']) parameters.delete(name);
     return { ...joinSpans(line.spans), server, parameters, weightSpan: spans.get('weight') };
   });
   // A server's ID decides its points, and stands for it in stick tables, rules and saved states.
@@ -45,7 +53,6 @@ export function readHaproxyText(text: string, pool: PoolLocation & PoolRing): Po
     pool.preset === 'haproxy-consistent' ||
     backend.file.some(({ words }) => words.some((word) => USES_IDS.test(word)));
 
-  let uses: Map<string, number> | undefined;
   return {
     limits: findLimits(backend, pool),
     lines,
@@ -57,7 +64,7 @@ export function readHaproxyText(text: string, pool: PoolLocation & PoolRing): Po
       named: 'cookie',
       parse: parseParameters,
     },
-    findUse: ({ server }) => (uses ??= listUses(backend)).get(server.name ?? ''),
+    findUse: (servers, neighbors) => findUse(backend, servers, neighbors),
     writeServers: (servers) => writeServers(backend, lines, withIds(lines, servers, usesIds)),
     writeMethod: (method) => [writeMethod(backend, method)],
   };
@@ -116,8 +123,29 @@ function findCondition({ file, head, body }: Backend): WordLine | undefined {
   return undefined;
 }
 
-/** Maps the name of each server that another line refers to, to the number of such a line. */
-function listUses({ file, head, body }: Backend): Map<string, number> {
+function findUse(
+  backend: Backend,
+  servers: readonly string[],
+  neighbors: readonly NeighborFile[],
+): ServerUse | undefined {
+  const definesBackend = ({ words: [keyword, name] }: WordLine): boolean =>
+    (keyword === 'backend' || keyword === 'listen') && name === backend.head.words[1];
+  const others = neighbors
+    .map(({ file, text }) => ({ file, lines: [...tokenizeLines(text)] }))
+    // A file with a backend of the same name is another configuration, such as an old copy.
+    .filter(({ lines }) => !lines.some(definesBackend));
+
+  for (const { file, lines } of [{ file: undefined, lines: backend.file }, ...others]) {
+    const uses = listUses(lines, backend);
+    const server = servers.find((name) => uses.has(name));
+    if (server !== undefined) return { server, file, line: uses.get(server) ?? 0 };
+  }
+
+  return undefined;
+}
+
+/** Maps the name of each of the backend's servers that a file refers to, to the number of such a line. */
+function listUses(file: readonly WordLine[], { head, body }: Backend): Map<string, number> {
   const prefix = `${head.words[1] ?? ''}/`;
   const own = new Set(body);
   const uses = new Map<string, number>();
@@ -198,9 +226,8 @@ function writeServers(
   const mayInheritWeight = file.some(
     ({ words }) => words[0] === 'default-server' && words.includes('weight'),
   );
-  return servers.flatMap(({ server, index, parameters }) => {
+  return servers.flatMap(({ server, index, isDrained, parameters }) => {
     const line = lines[index ?? -1];
-    const isDrained = server.down === true && (parameters !== undefined || !line?.server.down);
     // Unlike `disabled`, weight 0 keeps the server's sessions, and the servers that track it.
     const weight = isDrained ? 0 : (server.weight ?? 1);
     const id = server.id === undefined ? '' : ` id ${server.id}`;

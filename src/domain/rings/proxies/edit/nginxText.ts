@@ -26,7 +26,7 @@ export function readNginxText(text: string, pool: PoolLocation & PoolRing): Pool
     if (!directive) return [];
 
     const parameters = readParameters(text, directive);
-    parameters.delete('weight');
+    for (const name of ['weight', 'backup']) parameters.delete(name);
     return { ...joinSpans(directive.spans), server, parameters, directive };
   });
   if (!last || lines.length !== pool.servers.length) return undefined;
@@ -90,18 +90,21 @@ function parseParameters(typed: string): Map<string, string> | undefined {
   return new Map(words.map((word) => [word.split('=')[0] ?? '', word]));
 }
 
-function formatServer({ server, parameters = [] }: EditedServer): string {
-  const { address, weight = 1, down } = server;
+function formatServer({ server, isDrained, parameters = [] }: EditedServer): string {
+  const { address, weight = 1 } = server;
   const words = ['server', address];
   if (weight !== 1) words.push(`weight=${weight}`);
   words.push(...parameters);
-  if (down) words.push('down');
+  if (isDrained) words.push('down');
   return `${words.join(' ')};`;
 }
 
-function changeServer({ server: old, directive }: Line, { server }: EditedServer): TextEdit[] {
+function changeServer(
+  { server: old, directive }: Line,
+  { server, isDrained }: EditedServer,
+): TextEdit[] {
   const { words, spans } = directive;
-  const { weight = 1, down } = server;
+  const { weight = 1 } = server;
   const { end } = joinSpans(spans.slice(0, -1));
   const edits: TextEdit[] = [];
   if (weight !== (old.weight ?? 1)) {
@@ -109,7 +112,7 @@ function changeServer({ server: old, directive }: Line, { server }: EditedServer
     edits.push(span ? replace(span, `weight=${weight}`) : insert(end, ` weight=${weight}`));
   }
 
-  if (down && !old.down) edits.push(insert(end, ' down'));
+  if (isDrained) edits.push(insert(end, ' down'));
   return edits;
 }
 

@@ -19,6 +19,8 @@ export interface EditedServer {
   readonly server: Server;
   /** The index of the line that it has or takes over. Undefined if it goes last. */
   readonly index: number | undefined;
+  /** Whether the edit takes it out of service. */
+  readonly isDrained: boolean;
   /** The parameters of a new server. Undefined for one that stays. */
   readonly parameters: readonly string[] | undefined;
 }
@@ -41,6 +43,21 @@ export interface EditLimits {
   readonly noDrain?: string | undefined;
 }
 
+/** Another file of the same configuration. */
+export interface NeighborFile {
+  /** Its path from the folder of the pool's file. */
+  readonly file: string;
+  readonly text: string;
+}
+
+/** A line that refers to a server by its name. */
+export interface ServerUse {
+  readonly server: string;
+  readonly line: number;
+  /** Undefined for the pool's own file. */
+  readonly file: string | undefined;
+}
+
 export interface PoolText {
   readonly limits: EditLimits;
   /** In the order of the pool's servers. */
@@ -61,8 +78,8 @@ export interface PoolText {
   };
   /** Whether a key that moves is lost, and not just a cache miss. */
   readonly holdsData?: boolean;
-  /** Returns the number of another line that names this server. */
-  findUse?(line: ListedLine): number | undefined;
+  /** Finds another line that refers to one of the servers with these names. */
+  findUse?(servers: readonly string[], neighbors: readonly NeighborFile[]): ServerUse | undefined;
   /** Writes these servers. The caller removes the lines of all others. */
   writeServers(servers: readonly EditedServer[]): TextEdit[];
   writeMethod(method: PlannedMethod): TextEdit[];
