@@ -3,8 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { adler32 } from '../../../src/dataFolder/adler32';
+import { FolderProblems } from '../../../src/dataFolder/findings';
+import { planRestoredFolder } from '../../../src/dataFolder/restore/planFolder';
 import { readSnapshot } from '../../../src/dataFolder/snapshotFile';
 import { isPublicAcl } from '../../../src/domain/znodes/acl';
+import { ROOT } from '../../../src/domain/znodes/path';
 import { isMasked } from '../../../src/zk/api/permission';
 
 function long(value: number): Buffer {
@@ -35,4 +38,9 @@ it('protects a znode whose ACL came into use after the snapshot’s table was wr
   expect(isPublicAcl(aclOf('/'))).toBe(true);
   expect(isPublicAcl(aclOf('/secret'))).toBe(false);
   expect(isMasked(aclOf('/secret'))).toBe(true);
+
+  const request = { folders: [folder], isDownload: true, tops: [ROOT], isOnly: false };
+  await expect(planRestoredFolder(request, new FolderProblems(() => {}))).rejects.toThrow(
+    'lack the ACL of /secret',
+  );
 });

@@ -113,7 +113,7 @@ export class DataFolderWriter implements Disposable {
     const fits = rows.length <= MAX_CHANGES_IN_DIALOG;
     const answer = await this.context.ui.decide<'write' | 'list'>({
       message: l10n.t('Write a data folder that loses later writes?'),
-      detail: [...loss, ...(fits ? rows : [])].join('\n'),
+      detail: [...loss, fits ? rows.join('\n') : ''].join('\n\n').trim(),
       summary: loss[0],
       actions: [
         { label: l10n.t('Choose Where to Write…'), value: 'write' },
@@ -122,7 +122,7 @@ export class DataFolderWriter implements Disposable {
     });
     if (answer === 'list') {
       const name = l10n.t('Lost Writes');
-      const uri = this.addDocument(name, [...loss, '', ...rows].join('\n'));
+      const uri = this.addDocument(`${name}.txt`, [...loss, '', ...rows].join('\n'));
       await showOrOffer(name, () => vscode.commands.executeCommand('vscode.open', uri));
     }
 
@@ -132,7 +132,8 @@ export class DataFolderWriter implements Disposable {
   private announce(report: RestoreReport, path: string): void {
     const facts = describeFolder(report, path);
     const text = [...facts, ...describeInstallation(report, path)].join('\n\n');
-    const steps = this.addDocument(l10n.t('Install {0}', basename(path)), text);
+    // The editor wraps the long lines of a Markdown file.
+    const steps = this.addDocument(`${l10n.t('Install {0}', basename(path))}.md`, text);
     this.context.ui.notify({
       severity: 'info',
       message: facts[0] ?? '',
@@ -144,7 +145,7 @@ export class DataFolderWriter implements Disposable {
 
   private addDocument(name: string, text: string): vscode.Uri {
     const query = String(++this.documentCount);
-    return this.documents.add({ path: `/${name}.txt`, query }, `${text}\n`);
+    return this.documents.add({ path: `/${name}`, query }, `${text}\n`);
   }
 }
 
