@@ -123,9 +123,6 @@ it.each(Object.entries(REPEATED_PAGES))('judges two million log lines with %s', 
     const what = `zkw ring shares, 2 million log lines with ${kind}`;
     const unit = 'ms CPU';
     record({ what, unit, ours: zkw, against: 'mawk counts the URIs', theirs: awk, target: 2.5 });
-    // It takes many times as long, so once is enough.
-    const goAccess = await timePeer(GOACCESS, log);
-    record({ what, unit, ours: zkw, against: 'GoAccess reports', theirs: goAccess, target: 0.2 });
 
     const code = await importBundled<PageCode>(
       'ui/rings/loadKeys',
@@ -145,6 +142,26 @@ it.each(Object.entries(REPEATED_PAGES))('judges two million log lines with %s', 
       target: 1,
     });
   }),
+);
+
+// GoAccess takes many times as long, so it gets a shorter log, and runs once.
+it.each(Object.entries(REPEATED_PAGES))(
+  'keeps ahead of GoAccess on a log with %s',
+  (kind, pickPage) =>
+    withDirectory(async (directory) => {
+      const pool = join(directory, 'web.conf');
+      const log = join(directory, 'access.log');
+      await writeFile(pool, POOL);
+      await writeFile(log, generateLog(LINES / 4, pickPage));
+      record({
+        what: `zkw ring shares, 500,000 log lines with ${kind}`,
+        unit: 'ms CPU',
+        ours: (await runZkw(pool, log)).cpuMicroseconds / 1000,
+        against: 'GoAccess writes its report',
+        theirs: await timePeer(GOACCESS, log),
+        target: 0.2,
+      });
+    }),
 );
 
 it('needs no more memory for ten times the lines', () =>

@@ -400,6 +400,14 @@ export const ringControls = (scene: () => Scene) =>
       await toggle('keys');
       await expect.poll(() => texts('.key-table tbody td:nth-of-type(1)')).toEqual(['6', '2', '2']);
       await page().locator('.fix').waitFor({ state: 'detached' });
+      await page()
+        .locator('#keys-read', { hasText: 'Requests: 10. The most requested: “product:7” (6)' })
+        .waitFor();
+      await page().locator('#key-columns').fill('key');
+      await press('Enter');
+      await page()
+        .locator('#keys-read', { hasText: 'Requests: 3. The most requested: “2 a” (1)' })
+        .waitFor();
       await press('Control+S');
     });
 

@@ -58,7 +58,8 @@ export const ringSpeech = (scene: () => Scene) =>
 
       const press = (name: string) => page.getByRole('button', { name }).first().click();
       const no = 'Enough? No, if your clients use this ring.';
-      const yes = 'Enough? Yes, if your clients use this ring.';
+      const yes =
+        'Enough? Yes, if your clients use this ring and no key is busier than your list shows.';
       const landing = `${KEY} would land on ${findOwners(SERVERS)[KEY]}. ${no}`;
       expect(await hear(page.locator('#key').fill(KEY))).toBe(landing);
 
