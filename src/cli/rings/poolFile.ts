@@ -1,13 +1,11 @@
 /** Reads and saves the file that `zkw ring edit` changes. */
 
-import { realpath, rm, stat, writeFile } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
-import { codeOf } from '../../base/assert';
+import { realpath, stat } from 'node:fs/promises';
 import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { decodeConfigFile, encodeConfigFile } from '../../domain/capacity/config/common/fileBytes';
 import { detectEncoding } from '../../domain/common/textFile';
-import { NEW_PRIVATE_FILE } from '../../services/files/privateFile';
+import { withLockFile } from '../../services/files/privateFile';
 import { writeAllOrNone } from '../../services/files/restoreOnFailure';
 import { explainWriteError } from '../shared/fileError';
 import { readText } from './placementArguments';
@@ -30,7 +28,7 @@ export async function savePoolFile(file: string, original: string, edited: strin
       throw new UserError(l10n.t('nothing was saved, because {0} is a pipe or a device', file));
     }
 
-    await withLock(await realpath(file), async () => {
+    await withLockFile(await realpath(file), async () => {
       if ((await readPoolFile(file)) !== original) {
         throw new UserError(
           l10n.t('nothing was saved, because {0} has changed since it was read; try again', file),
@@ -41,31 +39,5 @@ export async function savePoolFile(file: string, original: string, edited: strin
     });
   } catch (error) {
     throw error instanceof UserError ? error : explainWriteError(file, error);
-  }
-}
-
-/** Keeps another `zkw` from saving between our comparison and our write, as Git's lock files do. */
-async function withLock(path: string, save: () => Promise<void>): Promise<void> {
-  // No `include` with a wildcard matches a name that starts with a dot.
-  const lock = join(dirname(path), `.${basename(path)}.lock`);
-  try {
-    await writeFile(lock, '', NEW_PRIVATE_FILE);
-  } catch (error) {
-    const code = String(codeOf(error));
-    // We may write to the file but not to its folder. The comparison must then do.
-    if (['EACCES', 'EPERM', 'EROFS'].includes(code)) return save();
-    if (code !== 'EEXIST') throw error;
-    throw new UserError(
-      l10n.t(
-        'nothing was saved, because another zkw is saving this file; try again, or delete {0} if none is running',
-        lock,
-      ),
-    );
-  }
-
-  try {
-    await save();
-  } finally {
-    await rm(lock, { force: true });
   }
 }

@@ -55,3 +55,29 @@ export async function moveIntoPlace(temporary: string, path: string): Promise<vo
 
   await rename(temporary, path);
 }
+
+/** Keeps another `zkw` from saving between our comparison and our write, as Git's lock files do. */
+export async function withLockFile(path: string, save: () => Promise<void>): Promise<void> {
+  // No `include` with a wildcard matches a name that starts with a dot.
+  const lock = join(dirname(path), `.${basename(path)}.lock`);
+  try {
+    await writeFile(lock, '', NEW_PRIVATE_FILE);
+  } catch (error) {
+    const code = String(codeOf(error));
+    // We may write to the file but not to its folder. The comparison must then do.
+    if (['EACCES', 'EPERM', 'EROFS'].includes(code)) return save();
+    if (code !== 'EEXIST') throw error;
+    throw new UserError(
+      l10n.t(
+        'nothing was saved, because another zkw is saving this file; try again, or delete {0} if none is running',
+        lock,
+      ),
+    );
+  }
+
+  try {
+    await save();
+  } finally {
+    await rm(lock, { force: true });
+  }
+}

@@ -17,7 +17,7 @@ import type { Prompter } from '../shared/prompts/prompter';
 import { askForEdit } from './askForEdit';
 import type { RingController } from './controller';
 import type { RingFolder } from './folder';
-import { openNearbyFiles } from './poolEditing';
+import { openFilesAround } from './poolEditing';
 
 /** Long enough for a page's late report of its focus, and too short for the user to go back there. */
 const LATE_FOCUS_MS = 400;
@@ -33,7 +33,7 @@ export async function editFile(
 
   const { file, pool } = members;
   const document = await vscode.workspace.openTextDocument(await folder.resolve(file));
-  const neighbors = await readHaproxyNeighbors(posix.basename(file), openNearbyFiles(folder, file));
+  const neighbors = await readHaproxyNeighbors(posix.basename(file), openFilesAround(folder, file));
   const text = document.getText();
   const edit = await askForEdit(ui, { text, file, pool, neighbors }, whatIf);
   if (document.isClosed || document.getText() !== text) {

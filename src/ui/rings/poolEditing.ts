@@ -54,7 +54,7 @@ export function findSavedPool(
 }
 
 /** Gives access to the files around a pool's file, as far as they are in the ring's folder. */
-export function openNearbyFiles(
+export function openFilesAround(
   folder: Pick<RingFolder, 'read' | 'list'>,
   file: string,
 ): NearbyFiles {
