@@ -67,7 +67,7 @@ export async function startRollout(services: Services, choices: RolloutChoices):
   if (!session || !sampler) return;
   if (isRunning(services, session.id)) return showHealth(session.id);
 
-  offerSharedPortIfNeeded(session);
+  offerSharedPortIfNeeded({ id: session.id, options: sampler.route });
   await reconnectIfNeeded(services.sessions, session.id);
   const setup = await setUpRollout(services, session, sampler, isResize);
   const rollout = await prepareRollout(setup, choices);
