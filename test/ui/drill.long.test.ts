@@ -55,6 +55,33 @@ describe('Recovery Drill', { tags: 'drill', timeout: 2 * DRILL_MS }, () => {
     await workbench.screenshot('drill-back');
   });
 
+  it('lists an ignored path, and includes it again', async () => {
+    await page().getByRole('button', { name: 'Run Again' }).press('Enter');
+    await startProgram('migration');
+    await page().getByRole('button', { name: 'Run Again Without It' }).press('Enter', { timeout: DRILL_MS });
+    const include = page().getByRole('button', { name: 'Include Again: /migration/live' });
+    await include.press('Enter');
+    await include.waitFor({ state: 'detached' });
+  });
+
+  it('keeps the user’s znodes for the next run, which shows the sample program’s bug', async () => {
+    await workbench.contextMenu(workbench.row('Recovery Drill'), 'New Znode…');
+    await workbench.quickInput.title('New Znode');
+    await workbench.quickInput.fill('settings');
+    await workbench.quickInput.accept();
+    await workbench.quickInput.title('(2/2)');
+    await workbench.quickInput.accept();
+    await workbench.row('settings').waitFor();
+    await workbench.tab('Recovery Drill').click();
+    await page().getByRole('button', { name: 'Try with a Sample Program' }).press('Enter');
+    await waitForTitle('Your program didn’t restore all of its ephemeral znodes and watches.');
+    const rows = page().locator('tbody tr');
+    expect(await rows.first().innerText()).toMatch(/\/sample\/services[^]*not restored/);
+    expect(await rows.last().innerText()).toMatch(/\/sample\/workers[^]*restored in \d+ s/);
+    await workbench.row('sample').waitFor();
+    await workbench.row('settings').waitFor();
+  });
+
   it('removes its sandbox when the page is closed', async () => {
     await workbench.closeEditors();
     await workbench.row('Recovery Drill').waitFor({ state: 'detached' });

@@ -227,6 +227,11 @@ def exits():
     zk.add_listener(lambda state: os._exit(70) if state == "LOST" else None)
 
 
+def migration():
+    """Takes one lock at startup, and never again."""
+    run_locked(zk, 0)
+
+
 def idle():
     zk.get(f"{TOP}/config")
 
