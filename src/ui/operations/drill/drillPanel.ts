@@ -5,7 +5,7 @@ import { DEFAULT_WAIT_MS } from '../../../domain/operations/drill/drill';
 import { idFromName } from '../../../domain/znodes/connection/connection';
 import type { ZPath } from '../../../domain/znodes/path';
 import type { FromDrillPage, ToDrillPage } from '../../../protocol/drill';
-import { SAMPLE_WAIT_MS, startSampleProgram } from '../../../sandbox/drill/sampleProgram';
+import { SAMPLE_WAIT_MS, startSampleProgram } from './sampleProgram';
 import type { SeedZnode } from '../../../sandbox/drill/seed';
 import {
   REPORT_INTERVAL_MS,

@@ -3,9 +3,9 @@
  * new session, but it has the classic bug: it registers its address only at startup.
  */
 
-import { encodeUtf8 } from '../../domain/common/textCoding';
-import { lineage, type ZPath } from '../../domain/znodes/path';
-import type { ClientFactory, ZkClient } from '../../zk/api/client';
+import { encodeUtf8 } from '../../../domain/common/textCoding';
+import { lineage, type ZPath } from '../../../domain/znodes/path';
+import type { ClientFactory, ZkClient } from '../../../zk/api/client';
 
 /** The sample never recovers late, so a newcomer needn't wait for a whole minute. */
 export const SAMPLE_WAIT_MS = 5_000;
