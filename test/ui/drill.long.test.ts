@@ -58,7 +58,9 @@ describe('Recovery Drill', { tags: 'drill', timeout: 2 * DRILL_MS }, () => {
   it('lists an ignored path, and includes it again', async () => {
     await page().getByRole('button', { name: 'Run Again' }).press('Enter');
     await startProgram('migration');
-    await page().getByRole('button', { name: 'Run Again Without It' }).press('Enter', { timeout: DRILL_MS });
+    await page()
+      .getByRole('button', { name: 'Run Again Without It' })
+      .press('Enter', { timeout: DRILL_MS });
     const include = page().getByRole('button', { name: 'Include Again: /migration/live' });
     await include.press('Enter');
     await include.waitFor({ state: 'detached' });

@@ -50,5 +50,7 @@ export function measureRecoveryMs({ faultMs, gaps }: RecoveryLane): number {
 }
 
 /** Of several resources, or several runs of one fault, the slowest stands for all. */
-export const pickSlowerLane = (a: RecoveryLane | undefined, b: RecoveryLane | undefined): RecoveryLane | undefined =>
-  a && (!b || measureRecoveryMs(a) > measureRecoveryMs(b)) ? a : b;
+export const pickSlowerLane = (
+  a: RecoveryLane | undefined,
+  b: RecoveryLane | undefined,
+): RecoveryLane | undefined => (a && (!b || measureRecoveryMs(a) > measureRecoveryMs(b)) ? a : b);

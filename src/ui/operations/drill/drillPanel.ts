@@ -5,7 +5,6 @@ import { DEFAULT_WAIT_MS } from '../../../domain/operations/drill/drill';
 import { idFromName } from '../../../domain/znodes/connection/connection';
 import type { ZPath } from '../../../domain/znodes/path';
 import type { FromDrillPage, ToDrillPage } from '../../../protocol/drill';
-import { SAMPLE_WAIT_MS, startSampleProgram } from './sampleProgram';
 import type { SeedZnode } from '../../../sandbox/drill/seed';
 import {
   REPORT_INTERVAL_MS,
@@ -24,6 +23,7 @@ import {
 import { WebviewHost } from '../../shared/host/webviewHost';
 import type { Services } from '../../shared/services';
 import { znodeUri } from '../../shared/znodes/uri';
+import { SAMPLE_WAIT_MS, startSampleProgram } from './sampleProgram';
 
 /** The port of the last drill, so that a launch configuration keeps working. */
 const LAST_PORT = 'drill.port';
