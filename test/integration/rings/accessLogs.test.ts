@@ -117,10 +117,10 @@ async function askPage(config: string, log: string) {
   });
   // The loads include the requests without a key, which follow the weights.
   const { keylessShare = 0 } = keyList;
-  const counts = snapshot.servers.map(({ label, fair }, i) => {
-    const share = ((summary.loads[i] ?? 0) - keylessShare * fair) / (1 - keylessShare);
-    return [label, Math.round(share * summary.requests)] as const;
-  });
+  const total = summary.requests / (1 - keylessShare);
+  const counts = names.map(
+    (name, i) => [name, Math.round((summary.loads[i] ?? 0) * total)] as const,
+  );
   const highlight = pickHighlight(
     'load',
     snapshot,
@@ -310,8 +310,12 @@ it.each([
 
   const hashed = servers.filter((_, i) => answers[Math.floor(i / times)] !== '(round robin)');
   const keyless = (visits.length - hashed.length).toLocaleString('en-US');
+  const turns = (visits.length - hashed.length) / FOUR.length;
+  const expected = Object.fromEntries(
+    [...rank(hashed)].map(([name, count]) => [name, count + turns]),
+  );
   for (const { requests, message } of await askBoth(pool, log)) {
-    expect(requests).toEqual(Object.fromEntries(rank(hashed)));
+    expect(requests).toEqual(expected);
     expect(message).toMatch(
       new RegExp(`${keyless} of 2,400 requests have no key.*uses round robin`),
     );
