@@ -214,7 +214,8 @@ describe('the rules', { timeout: 60_000 }, () => {
 
   it('counts the items of a deleted queue, although their deletion is routine', async () => {
     const log = quietDay();
-    const [app, operator] = [log.open(5), log.open(5)];
+    const app = log.open(5);
+    const operator = log.open(5);
     for (let time = 10; time < TWO_AM; time += 5) {
       log.add(time, app, 'create', `/other/entry-${time}`);
       if (time + 109 < TWO_AM) log.add(time + 109, app, 'delete', `/other/entry-${time}`);
@@ -255,7 +256,8 @@ describe('the rules', { timeout: 60_000 }, () => {
 
   it('names what a failover lost, and counts no other member’s return as its own', async () => {
     const log = quietDay();
-    const [primary, replica] = [log.open(5), log.open(5)];
+    const primary = log.open(5);
+    const replica = log.open(5);
     log.add(6, primary, 'ephemeral', '/app/members/a');
     log.add(6, primary, 'ephemeral', '/app/leader', 'a');
     log.add(6, replica, 'ephemeral', '/app/members/b');
