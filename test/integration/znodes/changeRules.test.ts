@@ -538,6 +538,9 @@ describe('the list of writers', () => {
       'src/ui/znodes/documents/loadValue.ts',
       // This one plans its writes as zkw import does. zkwActing.test.ts covers the rest.
       'src/cli/znodes/replace.ts',
+      // These need a transaction log. pastEdit.test.ts and eventModel.test.ts cover their planner.
+      'src/cli/znodes/undoEvent.ts',
+      'src/ui/znodes/history/undoEvent.ts',
     ];
     const modules = [...new Set([...WRITERS.map(({ module }) => module), ...single])].sort();
     expect(

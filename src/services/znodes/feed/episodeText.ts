@@ -133,7 +133,10 @@ export function describeSummaryLimits(summary: LogSummary): string {
   );
 }
 
-export function describeRoutineTotal(routine: readonly RoutineCount[], style: EpisodeStyle): EpisodeText {
+export function describeRoutineTotal(
+  routine: readonly RoutineCount[],
+  style: EpisodeStyle,
+): EpisodeText {
   const total = routine.reduce((sum, { count }) => sum + count, 0);
   const named = routine.slice(0, NAMED_ROUTINES).map((one) => describeRoutine(one, style));
   return {
