@@ -67,6 +67,8 @@ export class Ledger {
   private readonly swapped = new Set<string>();
   /** The folders in which a client has taken a number since our last read. */
   private readonly counted = new Set<string>();
+  /** The paths at which we deleted a client's new znode, so that the journal has the one before it. */
+  private readonly misjournaled = new Set<string>();
   /** The IDs that we have deleted. */
   private readonly deleted = new Set<string>();
 
@@ -161,6 +163,7 @@ export class Ledger {
 
   private weDeleted(at: string): void {
     if (this.counted.has(at)) this.late.add(at);
+    if (this.swapped.has(at)) this.misjournaled.add(at);
     this.deleted.add(idOf(this.world.get(at) ?? ''));
     this.world.delete(at);
   }
@@ -179,10 +182,14 @@ export class Ledger {
     const isAsked = this.running === 'cp' || this.running === 'import';
     if (isAsked || this.dead.get(id) !== 'deleted') return;
 
+    this.dead.set(id, 'counted');
+    if (this.misjournaled.has(at)) {
+      return this.flag(`revived: ${kindOf(value)} that was replaced after our last read`, at);
+    }
+
     const wasCutOff = this.runs.some((run) => run.state === 'cutOff');
     const isUnsent = wasCutOff && !this.running.endsWith('mv') && !this.deleted.has(id);
     this.flag(`revived: ${kindOf(value)} by ${isUnsent ? 'undoing an unsent delete' : how}`, at);
-    this.dead.set(id, 'counted');
   }
 
   private judgeLoss(at: string, value: string, by: string | undefined, how: string): void {

@@ -6,7 +6,7 @@ import { planRestore } from '../../../../../src/services/znodes/changes/plans/re
 import { describeReview } from '../../../../../src/services/znodes/changes/reviewText';
 import type { TransactionStep } from '../../../../../src/zk/api/client';
 import { bytes, path } from '../../../../integration/engineSupport';
-import { planAndRun, planOrThrow } from '../../../../integration/znodes/editCopySupport';
+import { planAndRun, planOrThrow, run } from '../../../../integration/znodes/editCopySupport';
 import { useSandbox } from './sandbox';
 
 const race = useSandbox();
@@ -152,4 +152,22 @@ it('doesn’t double a moved job that a client has changed in the znode that it 
   expect(plan.refused).toEqual([{ path: '/b/job', why: 'changed' }]);
   expect(await race.ours.tree('/a')).toEqual(['/a=top', '/a/other=new']);
   expect(await race.ours.tree('/b')).toEqual(['/b=top', '/b/job=done']);
+});
+
+it('leaves a job whole in its source, if a client has replaced its only child', async () => {
+  await race.ours.create('/a=top', '/a/job=new', '/a/job/input=first');
+  for (let job = 0; job < 20; job++) await put('/a', 9_000);
+
+  const { commit } = await review('move', { inSteps: true });
+  await race.recreate('/a/job/input');
+  expect((await commit()).outcome).toMatchObject({ deleted: 20, stop: { reason: 'recreated' } });
+  expect(await race.theirs.exists(path('/b/job'))).toBeUndefined();
+});
+
+it('carries a counter whose only job was put while the scan was reading its folder', async () => {
+  await createQueue(6, 1);
+  const copy = await planOrThrow(race.ours, 'move', '/a', '/b');
+  Object.assign(copy.scan.levels[0]?.[0] ?? {}, { nextSequence: 6 });
+  await run(race.ours, copy);
+  expect(await put('/b')).toBe('/b/job-0000000007');
 });
