@@ -59,6 +59,9 @@ export async function listOptionalFiles(
   return items;
 }
 
+/** As many characters as a row shows in a window that is 800 px wide. */
+const WARNING_WIDTH = 58;
+
 /** A number is the index of a warning. */
 type Answer = 'write' | number | FileChange | ConfigTarget[];
 
@@ -79,7 +82,7 @@ export async function reviewFiles(
   };
   const items: PickItem<Answer>[] = [
     writeItem(list),
-    ...list.warnings.flatMap((text, at) => wrapIntoRows(text, 'warning', at)),
+    ...list.warnings.flatMap((text, at) => wrapIntoRows(text, 'warning', at, WARNING_WIDTH)),
     // The list covers the top of the diff, so it leaves out the files that stay as they are.
     ...list.changes.flatMap((value) =>
       value.kind === 'unchanged'

@@ -3,8 +3,10 @@
 
 import * as vscode from 'vscode';
 import type { Disposable } from '../../../../base/disposable';
+import { isInTab } from '../../../shared/host/editors';
 import { rewriteFiles, saveDocuments } from '../../../shared/host/saveFile';
 import type { Services } from '../../../shared/services';
+import { closeStrayTabs, deleteEmptyFolders } from './leftovers';
 
 /** A file's content on either side of a write. */
 export interface Rewrite<Content> {
@@ -19,6 +21,8 @@ interface Write {
   readonly documents: readonly Rewrite<string>[];
   /** The files that were written past their documents, and so have no undo of their own. */
   readonly files: readonly Rewrite<Uint8Array>[];
+  /** The folders that the write created, each before its parent. Undo deletes only their files. */
+  readonly folders: readonly vscode.Uri[];
 }
 
 /** More writes than anyone undoes in a row. */
@@ -33,6 +37,13 @@ export class SaveOnUndo implements Disposable {
     this.follow(event).catch((error: unknown) => this.log.error(event.document.uri.path, error));
   });
 
+  private readonly deletions = vscode.workspace.onDidDeleteFiles(({ files }) => {
+    const holdsDeleted = (folder: vscode.Uri): boolean =>
+      files.some(({ path }) => path.startsWith(`${folder.path}/`));
+    const undone = this.writes.filter((write) => this.undone.has(write));
+    void deleteEmptyFolders(undone.toReversed().flatMap(({ folders }) => folders.filter(holdsDeleted)));
+  });
+
   constructor(private readonly log: Services['log']) {}
 
   remember(write: Write): void {
@@ -44,6 +55,7 @@ export class SaveOnUndo implements Disposable {
 
   dispose(): void {
     this.listener.dispose();
+    this.deletions.dispose();
   }
 
   private async follow(event: vscode.TextDocumentChangeEvent): Promise<void> {
@@ -70,7 +82,9 @@ export class SaveOnUndo implements Disposable {
     if (write && isUndo) this.undone.add(write);
     else if (write) this.undone.delete(write);
 
+    const isHidden = !isInTab(document.uri);
     await saveDocuments([document]);
+    if (isHidden) await closeStrayTabs([document.uri]);
     for (const file of write?.files ?? []) {
       // A later edit stays.
       const now = await vscode.workspace.fs.readFile(file.uri);
