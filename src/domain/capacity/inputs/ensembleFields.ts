@@ -179,14 +179,18 @@ const settings = underHeading(l10n.t('ZooKeeper settings'), {
   maxClientCnxns: labeled.integer(
     'maxClientCnxns',
     l10n.t(
-      'Maximum connections per address and server. 0 means no limit, which is the default in Compose.',
+      'Maximum connections per address and server. 0 means no limit, which is the default in Compose. The plan raises the default if the busiest address needs more, and any value that growth would exceed.',
     ),
     { max: 1e7, default: 60 },
   ),
-  openFiles: labeled.count(l10n.t('Open file limit'), l10n.t('Open file limit of each server.'), {
-    max: 2 ** 31 - 1,
-    default: 65_536,
-  }),
+  openFiles: labeled.count(
+    l10n.t('Open file limit'),
+    l10n.t('Open file limit of each server. The plan raises it if growth would exceed it.'),
+    {
+      max: 2 ** 31 - 1,
+      default: 65_536,
+    },
+  ),
   maxBufferBytes: labeled.integer(
     'jute.maxbuffer',
     l10n.t('jute.maxbuffer: the largest request or reply.'),

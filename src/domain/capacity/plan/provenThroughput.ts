@@ -3,13 +3,20 @@
 
 import * as l10n from '../../../base/l10n';
 import { sumOf } from '../../common/arithmetic';
+import { sentences } from '../../common/joinText';
 import { wholePercent } from '../../common/numbers';
 import { DEFAULT_COSTS } from '../inputs/costs';
 import type { PlanInput } from '../inputs/inputFields';
 import type { ObservedPeak } from '../inputs/loadTestFields';
 import { splitLoad, type ZooKeeperLoad } from '../load/zooKeeperLoad';
 import type { Evaluation } from './evaluate';
-import { compareNeed, formatMegabytes, type LimitUsage } from './limitUsage';
+import {
+  countRequests,
+  describeRequests,
+  formatMegabytes,
+  formatRequests,
+  type LimitUsage,
+} from './limitUsage';
 
 /** Slow servers sustain this share of a typical one's throughput. */
 const SLOW_SHARE = 1 / 3;
@@ -36,7 +43,7 @@ export function describeObservedPeak({ load, design }: Evaluation): ObservedPeak
   };
 }
 
-/** Restates an assumed throughput, so that only its proven part is `usable`. */
+/** Restates an assumed throughput, so that the limit is only its proven part. */
 export const withProvenThroughput = (
   limits: readonly LimitUsage[],
   input: PlanInput,
@@ -44,31 +51,76 @@ export const withProvenThroughput = (
 ): LimitUsage[] =>
   limits.map((limit) => (isAssumedThroughput(limit) ? restate(limit, input, loaded) : limit));
 
+/** A load against the throughput of typical servers, in requests or in written bytes. */
+interface Throughput {
+  readonly share: number;
+  /** The typical servers' limit, with its unit. */
+  readonly typical: string;
+  /** States the need against the `proven` share of that limit. */
+  readonly describe: (proven: number) => string;
+}
+
+const atLeast = (amount: string): string => l10n.t('at least {0}', amount);
+
+function measureRequests({ share }: LimitUsage, input: PlanInput, loaded: Evaluation): Throughput {
+  const { total, restart } = countRequests(input.ensemble, loaded);
+  return {
+    share,
+    typical: l10n.t('{0} requests/s', formatRequests(total)),
+    describe: (proven) =>
+      describeRequests(share * total, atLeast(formatRequests(proven * total)), restart),
+  };
+}
+
+function measureWrittenBytes({ load }: Evaluation, speed: number): Throughput {
+  const written = countWrittenBytes(load);
+  const total = speed * TYPICAL_WRITTEN_BYTES;
+  return {
+    share: written / total,
+    typical: formatMegabytes(total),
+    describe: (proven) =>
+      l10n.t(
+        'Needs {0} of {1} for writes.',
+        formatMegabytes(written),
+        atLeast(formatMegabytes(proven * total)),
+      ),
+  };
+}
+
 function restate(limit: LimitUsage, input: PlanInput, loaded: Evaluation): LimitUsage {
   // A load test of other requests may have shown that the servers are slower than typical ones.
   const speed = loaded.design.costs.readsPerServer / DEFAULT_COSTS.readsPerServer;
-  const written = countWrittenBytes(loaded.load);
-  const byBytes = compareNeed(written, speed * TYPICAL_WRITTEN_BYTES, formatMegabytes);
-  const { share, detail } = byBytes.share > limit.share ? byBytes : limit;
-  if (speed <= SLOW_SHARE) return { ...limit, share, detail };
+  const byBytes = measureWrittenBytes(loaded, speed);
+  const { share, typical, describe } =
+    byBytes.share > limit.share ? byBytes : measureRequests(limit, input, loaded);
+  const restated = (proven: number, reason = ''): LimitUsage => ({
+    ...limit,
+    share: share / proven,
+    detail: sentences(describe(proven), reason),
+  });
+  if (speed <= SLOW_SHARE) return restated(1);
 
-  const usable = SLOW_SHARE / speed;
+  const slow = SLOW_SHARE / speed;
   // A peak proves nothing about a restart of all clients.
-  const ofRestart = loaded.design.restartUsage.requests / usable;
+  const ofRestart = loaded.design.restartUsage.requests / slow;
   const ofObserved = Math.max(compareWithObserved(input, loaded), ofRestart);
-  return ofObserved < share / usable
-    ? {
-        ...limit,
-        share: ofObserved,
-        usable: share / ofObserved,
-        detail: l10n.t('{0}; only the observed peak is proven', detail),
-      }
-    : {
-        ...limit,
-        share: share / usable,
-        usable,
-        detail: l10n.t('{0}; slow servers reach only {1}', detail, wholePercent(usable)),
-      };
+  if (ofObserved > 0 && ofObserved < share / slow) {
+    return restated(
+      share / ofObserved,
+      l10n.t('That limit is the peak that these servers were seen to handle.'),
+    );
+  }
+
+  return restated(
+    slow,
+    speed === 1
+      ? l10n.t('Slow hardware may deliver only a third of the typical {0}.', typical)
+      : l10n.t(
+          'Slow hardware may deliver only {0} of the estimated {1}.',
+          wholePercent(slow),
+          typical,
+        ),
+  );
 }
 
 /** Returns a load as a share of the highest that the servers were seen to handle, or else Infinity. */

@@ -45,10 +45,10 @@ export function describeOutgrown(owned: Result<EvaluatedPlan>): string {
       );
   const full = limits.flatMap(({ label, detail, causes }) => [
     l10n.t('{0}: {1}', label, detail),
-    ...(causes ? [l10n.t('With {0}', describeKept(causes))] : []),
+    ...(causes ? [l10n.t('That is with {0}.', describeKept(causes))] : []),
   ]);
   const missed = plan.goals
     .filter(({ isMet }) => !isMet)
-    .map((goal) => l10n.t('{0}: {1}', goal.label, formatGoalValues(goal)));
-  return sentences((full.length > 0 ? full : missed).map((text) => l10n.t('{0}.', text)));
+    .map((goal) => l10n.t('{0}.', l10n.t('{0}: {1}', goal.label, formatGoalValues(goal))));
+  return sentences(full.length > 0 ? full : missed);
 }

@@ -1,7 +1,7 @@
 import * as l10n from '../../../base/l10n';
 import { SNAPSHOT_ENTRY } from '../../capacity/ensemble/files';
 import { COMMIT_LOG_COUNT, estimateLiveHeap, HEAP_FACTOR } from '../../capacity/ensemble/heap';
-import { SERVER_LIMITS } from '../../capacity/ensemble/limitTable';
+import { SERVER_LIMITS, withHeadroom } from '../../capacity/ensemble/limitTable';
 import { estimateFollowerStartMs } from '../../capacity/ensemble/timeouts';
 import { commaList, sentences } from '../../common/joinText';
 import {
@@ -261,6 +261,11 @@ function connectionsPerAddress(context: Context): LimitDefinition {
   const room = countRoomPerAddress(context.observations, DEFAULTS.maxClientCnxns);
   const host = findBusiestHost(context.observations)?.host;
   const isListed = context.current.hostConnections !== undefined;
+  // As in a plan, one server should take all of the address's connections. If it already can, growth
+  // is the concern, and the advice must still be above today's setting.
+  const used = context.current.hostConnections ?? 0;
+  const setting = minKnown(readSettings(context, 'maxClientCnxns').filter((max) => max !== 0)) ?? 0;
+  const toAllow = withHeadroom(used) > setting ? used : setting;
 
   return {
     title: l10n.t('Connections per address'),
@@ -277,7 +282,7 @@ function connectionsPerAddress(context: Context): LimitDefinition {
     ),
     // An unknown limit may already be higher than any value that we would suggest.
     remedy: isKnown
-      ? SERVER_LIMITS.connectionsPerAddress.remedy
+      ? () => SERVER_LIMITS.connectionsPerAddress.remedy(toAllow)
       : () => l10n.t('Look up maxClientCnxns in zoo.cfg, and raise it if it is close.'),
   };
 }

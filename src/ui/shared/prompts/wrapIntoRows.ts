@@ -8,7 +8,12 @@ const MAX_LINE_LENGTH = 74;
 export const fitsInRow = (text: string): boolean => displayWidth(text) <= MAX_LINE_LENGTH;
 
 /** Wraps text into quick pick rows that all have the same value. Only the first shows the icon. */
-export const wrapIntoRows = <T>(text: string, icon: string, value: T, width = MAX_LINE_LENGTH): PickItem<T>[] =>
+export const wrapIntoRows = <T>(
+  text: string,
+  icon: string,
+  value: T,
+  width = MAX_LINE_LENGTH,
+): PickItem<T>[] =>
   wrapLine(text, 0, width)
     .split('\n')
     .map((label, at) => ({ label, icon: at === 0 ? icon : 'blank', value }));

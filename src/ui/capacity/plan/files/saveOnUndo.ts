@@ -41,7 +41,9 @@ export class SaveOnUndo implements Disposable {
     const holdsDeleted = (folder: vscode.Uri): boolean =>
       files.some(({ path }) => path.startsWith(`${folder.path}/`));
     const undone = this.writes.filter((write) => this.undone.has(write));
-    void deleteEmptyFolders(undone.toReversed().flatMap(({ folders }) => folders.filter(holdsDeleted)));
+    void deleteEmptyFolders(
+      undone.toReversed().flatMap(({ folders }) => folders.filter(holdsDeleted)),
+    );
   });
 
   constructor(private readonly log: Services['log']) {}

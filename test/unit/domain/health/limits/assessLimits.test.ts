@@ -172,6 +172,8 @@ describe('the limits of a live ensemble', () => {
     const [finding] = report.findings;
     expect(finding?.title).toMatch(/^Connections from 10\.0\.0\.7 could reach/);
     expect(finding?.remedy[0]?.text).toContain('on 10.0.0.7 for leaked connections');
+    // A plan that is saved from this ensemble gets the same value.
+    expect(finding?.remedy[1]?.text).toContain('maxClientCnxns to at least 53;');
     expect(finding?.evidence).toMatch(/^Using 42 of 60\./);
     expect(headline).toContain(`reached around ${finding?.title.split(' around ')[1]}`);
   });

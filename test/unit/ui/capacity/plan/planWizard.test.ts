@@ -156,7 +156,7 @@ describe('the plan wizard', () => {
       size,
       { pick: '3 × 16 cores' },
       size,
-      { pick: 'Enter yours' },
+      { pick: 'Your own server…' },
       { type: '12' },
     ];
     const poolAfter = async (...rest: Answer[]) =>

@@ -85,7 +85,7 @@ describe('a heap in java.env', () => {
     const evaluated = evaluateOrThrow(inputOf({ ownLoad: { znodes: 1e6 } }));
     const written = write({ 'java.env': 'JVMFLAGS=-Xmx1g\n' }, SERVER_TARGETS, evaluated);
     expect(written.conflicts).toEqual([]);
-    expect(written.folder['PLAN.md']).toMatch(/With \\?-Xmx1024m in java/);
+    expect(written.folder['PLAN.md']).toMatch(/[Ww]ith \\?-Xmx1024m in java/);
   });
 
   it('is reported as unknown if a shell expression hides it, until a plain flag follows', async () => {
