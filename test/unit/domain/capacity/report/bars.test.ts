@@ -77,11 +77,13 @@ function checkProjection(draft: Draft, evaluated: EvaluatedPlan): number {
     evaluate(set(typedDraft, ['ensemble', key], value));
   const findTyped = (label: string, detail: string): number[] => {
     // These two bars are about a setting in today's files, so that has to be entered too.
-    if (label.includes('snapCount='))
+    if (label.includes('snapCount=')) {
       return sharesOf(
         withSetting('snapCount', resources.snapCount),
         detail.replace(/: Needs.*/, ''),
       );
+    }
+
     return sharesOf(
       label.endsWith('Heap per server')
         ? withSetting('heapBytes', resources.machine.heap.size)
@@ -199,7 +201,7 @@ it.each(['queue', 'database', 'cache'] as const)(
       const order = summarizePool(computed.order);
       const [, amount, unit] = /needs (\S+) (\w+)/.exec(totals) ?? [];
       const [, size, sizeUnit] = /(\S+) (\wi?B)/.exec(order) ?? [];
-      const ordered = Number.parseInt(order) * parse(size, sizeUnit);
+      const ordered = Number.parseInt(order, 10) * parse(size, sizeUnit);
       expect(parse(amount, unit), `${totals} ${order}`).toBeLessThanOrEqual(ordered * (1 + 1e-9));
     }
   },
