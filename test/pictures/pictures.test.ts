@@ -363,7 +363,7 @@ describe('a recovery drill', () => {
       .webview()
       .getByRole('button', { name: 'Run Again' })
       .waitFor({ timeout: 240_000 });
-    await capture(workbench, 'drill', { from: 'page', height: 570 });
+    await capture(workbench, 'drill', { from: 'page', height: 590 });
   });
 });
 
