@@ -128,7 +128,9 @@ export class Application {
 
   private async useUp(top: string, generator: Generator): Promise<void> {
     const used = this.dice.pick([0, 3, generator === '/seq' ? 400 : 150]);
-    const [at, child, data] = [path(top + generator), path(`${top}${generator}/x`), bytes('')];
+    const at = path(top + generator);
+    const child = path(`${at}/x`);
+    const data = bytes('');
     const once: TransactionStep[] =
       generator === '/seq'
         ? [{ type: 'setData', path: at, data, version: -1 }]
