@@ -12,11 +12,12 @@ import { ZnodeMemberWatcher } from '../../../src/ui/rings/znodeMemberWatcher';
 import { createNodeClient } from '../../../src/zk/engine/nodeClient';
 import { Sessions } from '../../../src/zk/sessions';
 import { DubboNode } from '../../tools/applications/dubbo';
+import { randomSeed } from '../../tools/vitest/long';
 import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs';
 import { zkwInProcess } from '../zkwProcess';
 import { eventually, SCENARIO_MS } from './diagnosis';
 
-const SEED = Number(process.env['ZKW_SEED'] ?? Date.now() % 1e9);
+const SEED = randomSeed();
 const HASH = 'loadbalance=consistenthash';
 const KEYS = 300;
 

@@ -15,11 +15,12 @@ import { ZnodeMemberWatcher } from '../../../src/ui/rings/znodeMemberWatcher';
 import { createNodeClient } from '../../../src/zk/engine/nodeClient';
 import { Sessions } from '../../../src/zk/sessions';
 import { SolrNode } from '../../tools/applications/solr';
+import { randomSeed } from '../../tools/vitest/long';
 import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs';
 import { path, text } from '../engineSupport';
 import { eventually, SCENARIO_MS } from './diagnosis';
 
-const SEED = Number(process.env['ZKW_SEED'] ?? Date.now() % 1e9);
+const SEED = randomSeed();
 const ID_COUNT = 2_000;
 const RECORDING = 'test/fixtures/solrRouting.json';
 const RECORDED_IDS = 100;

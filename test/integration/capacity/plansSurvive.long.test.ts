@@ -1,4 +1,4 @@
-// Runs random plans on real servers, under their own load. `ZKW_PLAN_SEED` repeats a run.
+// Runs random plans on real servers, under their own load. `ZKW_SEED` repeats a run.
 
 import { afterEach, expect, test } from 'vitest';
 import { memoryFor } from '../../../src/domain/capacity/ensemble/heap';
@@ -10,14 +10,14 @@ import { isProblems } from '../../../src/domain/common/problem';
 import { DEFAULT_MAX_BUFFER } from '../../../src/domain/znodes/maxBuffer';
 import { ZkError } from '../../../src/zk/api/errors';
 import { seededRandom } from '../../simulation/random';
-import { seedFrom } from '../../tools/vitest/long';
+import { randomSeed } from '../../tools/vitest/long';
 import { NEWEST_RELEASE } from '../../tools/zookeeper/install.mjs';
 import { evaluateOrThrow, inputOf } from '../../unit/domain/capacity/plan/planSupport';
 import { closeAll, path } from '../engineSupport';
 import { fill, measureLiveHeap, pathOf, repeat, rewrite } from './heapSupport';
 import { applyLoad, peakMemory, startPlan } from './planServers';
 
-const SEED = seedFrom('ZKW_PLAN_SEED');
+const SEED = randomSeed();
 const LONG = { timeout: 600_000 };
 
 type Between = (low: number, high: number) => number;
@@ -116,7 +116,7 @@ const casesOf = (kinds: readonly Kind[], round: number) =>
 afterEach(closeAll);
 
 test.for([0, 1].flatMap((round) => casesOf(Object.keys(KINDS) as Kind[], round)))(
-  `a $kind plan survives its load on $version (ZKW_PLAN_SEED=${SEED}, plan $seed)`,
+  `a $kind plan survives its load on $version (ZKW_SEED=${SEED}, plan $seed)`,
   LONG,
   async ({ kind, seed, version }) => {
     const draft = randomDraft(kind, seed);
@@ -154,7 +154,7 @@ test.for([0, 1].flatMap((round) => casesOf(Object.keys(KINDS) as Kind[], round))
 );
 
 test.for(casesOf(['write-heavy', 'large-tree', 'large-transaction', 'TLS'], 3))(
-  `a $kind plan survives on the minimum that its page offers, on $version (ZKW_PLAN_SEED=${SEED})`,
+  `a $kind plan survives on the minimum that its page offers, on $version (ZKW_SEED=${SEED})`,
   LONG,
   async ({ kind, seed, version }) => {
     const draft = randomDraft(kind, seed);
@@ -281,7 +281,7 @@ function threeYearsBefore({ ownLoad, ensemble }: Draft): Draft {
 }
 
 test.for(casesOf(['large-tree', 'watch-heavy', 'write-heavy', 'TLS'], 4))(
-  `a $kind plan survives the load at its horizon on $version (ZKW_PLAN_SEED=${SEED})`,
+  `a $kind plan survives the load at its horizon on $version (ZKW_SEED=${SEED})`,
   LONG,
   async ({ kind, seed, version }) => {
     const later = randomDraft(kind, seed);
@@ -352,7 +352,7 @@ test.for([
 );
 
 test.for(casesOf(['many-ACL', 'many-operation', 'large-transaction', 'TLS', '256 MiB'], 2))(
-  `a $kind plan needs at most twice the smallest heap on $version (ZKW_PLAN_SEED=${SEED})`,
+  `a $kind plan needs at most twice the smallest heap on $version (ZKW_SEED=${SEED})`,
   LONG,
   async ({ kind, seed, version }) => {
     const draft = randomDraft(kind, seed);

@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Random } from '../../../src/base/random';
 import { ROLLOUT_LOCK } from '../../../src/domain/znodes/path';
 import { createNodeClient } from '../../../src/zk/engine/nodeClient';
-import { seedFrom } from '../../tools/vitest/long';
+import { randomSeed } from '../../tools/vitest/long';
 import { NEWEST_RELEASE } from '../../tools/zookeeper/install.mjs';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import { findAdvisedCommands } from '../advisedCommands';
@@ -193,7 +193,7 @@ describe('zkw members', { timeout: 600_000 }, () => {
       },
     );
 
-    const seed = seedFrom('ZKW_MEMBERS_SEED');
+    const seed = randomSeed();
     it(`finishes a resize although zkw is killed at random (seed ${seed})`, async () => {
       const { site, finish } = await startBusySite({ reconfig });
       const random = new Random(seed);

@@ -5,7 +5,7 @@ import { dirname } from 'node:path/posix';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Kazoo } from '../../tools/oracles/kazoo.mjs';
-import { effort, seedFrom } from '../../tools/vitest/long';
+import { effort, randomSeed } from '../../tools/vitest/long';
 import { installFolder } from '../../tools/zookeeper/installFolder';
 import { startStandalone, type ZkServer } from '../../tools/zookeeper/server.mjs';
 import {
@@ -19,7 +19,7 @@ import {
   withKazoo,
 } from './restoreSupport';
 
-const SEED = seedFrom('ZKW_SEED');
+const SEED = randomSeed();
 const WRITES = effort(400, 1500);
 
 /** Few names, so that znodes are often deleted and created again. `/a` is a prefix of `/ab`. */

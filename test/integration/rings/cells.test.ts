@@ -32,7 +32,7 @@ function assertUnchanged(ours: (key: Uint8Array) => unknown, real: readonly unkn
       ? []
       : [`${key.toString('hex')}: ${String(real[i])}, we say ${String(value)}`];
   });
-  expect(wrong.slice(0, 3), `repeat with ZKW_PLACEMENT_SEED=${SEED}`).toEqual([]);
+  expect(wrong.slice(0, 3), `repeat with ZKW_SEED=${SEED}`).toEqual([]);
 }
 
 const option = (partitioner: string): Options => ({ partitioner });

@@ -25,7 +25,7 @@ export function expectSameOwners(
   const all = cases.flatMap((comparison, index) =>
     differences(keys, comparison, real[index] ?? []),
   );
-  const message = `${all.length} differences, repeat with ZKW_PLACEMENT_SEED=${SEED}`;
+  const message = `${all.length} differences, repeat with ZKW_SEED=${SEED}`;
   expect(all.slice(0, 3), message).toEqual([]);
   // Guard against a broken oracle that returns the same owner for every key.
   const spread = real.filter((owners) => new Set(owners).size > 1);

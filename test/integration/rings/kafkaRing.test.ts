@@ -246,7 +246,7 @@ test('previews more partitions as a real producer would use them', async () => {
 });
 
 test.each(['', '/kafka'])(
-  `follows the leaders of a topic, with the chroot "%s" (ZKW_PLACEMENT_SEED=${SEED})`,
+  `follows the leaders of a topic, with the chroot "%s" (ZKW_SEED=${SEED})`,
   async (chroot) => {
     const { ring, client, addPartition, snapshot, shares, owners, trace } = await openRing(
       [1, 2, 3, 1],

@@ -57,7 +57,7 @@ function assertUnchanged(
     if (at < 0) return [];
     return `pool ${i}: ${asked[at]?.toString('hex')} is at ${real[i]?.[at]}, we say ${owners[at]?.address}`;
   });
-  const message = `repeat with ZKW_PLACEMENT_SEED=${SEED}\n${file}`;
+  const message = `repeat with ZKW_SEED=${SEED}\n${file}`;
   expect(wrong, message).toEqual([]);
 }
 

@@ -1,8 +1,8 @@
 import type { Random } from '../../../src/base/random';
 import type { Server } from '../../../src/domain/rings/placement/types';
-import { effort, seedFrom } from '../../tools/vitest/long';
+import { effort, randomSeed } from '../../tools/vitest/long';
 
-export const SEED = seedFrom('ZKW_PLACEMENT_SEED');
+export const SEED = randomSeed();
 
 const KEY_COUNT = effort(300, 3_000);
 

@@ -6,7 +6,7 @@ import { groupBy } from '../../../src/domain/common/groupBy';
 import { assessHeadroomSync } from '../../../src/domain/rings/headroom/verdict';
 import { keyAt, toTraffic } from '../../../src/domain/rings/keys/countedKeys';
 import { withDirectory } from '../../tools/placement/temporary';
-import { seedFrom } from '../../tools/vitest/long';
+import { randomSeed } from '../../tools/vitest/long';
 import { overload, writeRemedy } from '../../unit/domain/rings/headroom/followRemedy';
 import {
   generateChange,
@@ -20,7 +20,7 @@ import {
 } from '../../unit/domain/rings/seededPools';
 import { mocksOf, prepare, startMocks } from './editedProxies';
 
-const SEED = seedFrom('ZKW_SEED');
+const SEED = randomSeed();
 /** Twelve in a row have each program with each shape of traffic. */
 const SEEDS = Array.from({ length: 12 }, (_, i) => SEED + i);
 const KEYS = Array.from({ length: 100 }, (_, i) => `/${(i * 7_919) % 10_007}/item`);

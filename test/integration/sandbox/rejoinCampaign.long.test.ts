@@ -20,14 +20,14 @@ import {
   stateAfter,
   UNCOMMITTED,
 } from '../../tools/oracles/ledger';
-import { seedFrom } from '../../tools/vitest/long';
+import { randomSeed } from '../../tools/vitest/long';
 import { ensureZooKeeper, NEWEST_RELEASE } from '../../tools/zookeeper/install.mjs';
 import { QUICK_JVM } from '../../tools/zookeeper/prepare.mjs';
 import { startEnsemble, type ZkServer } from '../../tools/zookeeper/server.mjs';
 import type { ZkEnsemble } from '../../tools/zookeeper/zkEnsemble.mjs';
 import { bytes, closeAll, connected, path, text, until } from '../engineSupport';
 
-const SEED = seedFrom('ZKW_SEED');
+const SEED = randomSeed();
 const IS_RECORDING = Boolean(process.env['ZKW_RECORD']);
 /** More than the 500 transactions that a leader keeps in memory, so it has to send a snapshot. */
 const MANY = 520;

@@ -12,14 +12,14 @@ import type { ZnodeStat } from '../../../src/domain/znodes/stat';
 import { sendFourLetterWord } from '../../../src/zk/admin/fourLetterWords';
 import type { CreateMode } from '../../../src/zk/api/client';
 import { ZkError } from '../../../src/zk/api/errors';
-import { effort, seedFrom } from '../../tools/vitest/long';
+import { effort, randomSeed } from '../../tools/vitest/long';
 import { ensureZooKeeper } from '../../tools/zookeeper/install.mjs';
 import { startStandalone } from '../../tools/zookeeper/server.mjs';
 import { closeAll, connected, hasWatches, type Watched } from '../engineSupport';
 import { startTestSandbox, type TestSandbox } from './sandboxSupport';
 
 const RUNS = effort(10, 100);
-const SEED = seedFrom('ZK_SEED');
+const SEED = randomSeed();
 const MODES: readonly CreateMode[] = [
   ...(['persistent', 'persistentSequential', 'ephemeral', 'ephemeralSequential'] as const),
   ...(['container', 'persistentTtl', 'persistentSequentialTtl'] as const),

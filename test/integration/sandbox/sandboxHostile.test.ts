@@ -2,13 +2,13 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { JuteWriter } from '../../../src/zk/wire/juteWriter';
 import { OpCode } from '../../../src/zk/wire/protocol';
-import { effort, seedFrom } from '../../tools/vitest/long';
+import { effort, randomSeed } from '../../tools/vitest/long';
 import { closeAll, connected, path, until } from '../engineSupport';
 import { headerOf, RawClient } from '../rawClient';
 import { startTestSandbox, type TestSandbox } from './sandboxSupport';
 
 const RUNS = effort(100, 3_000);
-const SEED = seedFrom('ZK_SEED');
+const SEED = randomSeed();
 /** The number of getData requests, each for 1 MB. */
 const GETS = 500;
 /** An upper bound on the replies that fit in the server's and the OS's buffers. */

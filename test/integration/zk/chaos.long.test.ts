@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { Random } from '../../../src/base/random';
 import { ZkError } from '../../../src/zk/api/errors';
 import { startKazoo, type Kazoo } from '../../tools/oracles/kazoo.mjs';
-import { seedFrom } from '../../tools/vitest/long';
+import { randomSeed } from '../../tools/vitest/long';
 import { fourLetterWord } from '../../tools/zookeeper/fourLetterWord.mjs';
 import { NEWEST_RELEASE } from '../../tools/zookeeper/install.mjs';
 import { startProxy, type Proxy } from '../../tools/zookeeper/proxy.mjs';
@@ -13,7 +13,7 @@ import { bytes, closeAll, connected, path, until } from '../engineSupport';
 import { walked, WatchProcess } from '../zkwProcess';
 
 const SECONDS = 180;
-const SEED = seedFrom('ZKW_CHAOS_SEED');
+const SEED = randomSeed();
 
 /**
  * Injects one random fault: kills and restarts a server, freezes it, or cuts connections. A server
@@ -61,7 +61,7 @@ async function writeRandomChange(kazoo: Kazoo, random: Random): Promise<void> {
 }
 
 it(
-  `converges on the server's state after ${SECONDS} s of chaos (ZKW_CHAOS_SEED=${SEED})`,
+  `converges on the server's state after ${SECONDS} s of chaos (ZKW_SEED=${SEED})`,
   async () => {
     const random = new Random(SEED);
     // Before 3.9.3, these faults make the servers log transactions twice (ZOOKEEPER-4712), and their

@@ -1,7 +1,7 @@
 /**
  * Runs the same random operations through three independent clients, each under its own root: ours,
  * the unmodified `node-zookeeper-client` package, and kazoo. Their results, stats, errors and watch
- * events must match. A failing run prints its seed; set `ZK_SEED` to reproduce it.
+ * events must match. A failing run prints its seed; set `ZKW_SEED` to reproduce it.
  */
 
 import fc from 'fast-check';
@@ -11,13 +11,13 @@ import { ROOT, type ZPath } from '../../../src/domain/znodes/path';
 import type { CreateMode } from '../../../src/zk/api/client';
 import { ZkError } from '../../../src/zk/api/errors';
 import { startKazoo } from '../../tools/oracles/kazoo.mjs';
-import { effort, seedFrom } from '../../tools/vitest/long';
+import { effort, randomSeed } from '../../tools/vitest/long';
 import { emptyServer } from '../emptyServer';
 import { closeAll, connected, until } from '../engineSupport';
 import { startTestSandbox } from '../sandbox/sandboxSupport';
 
 const RUNS = effort(2, 40);
-const SEED = seedFrom('ZK_SEED');
+const SEED = randomSeed();
 
 type Mode = Extract<CreateMode, `${'persistent' | 'ephemeral'}${'' | 'Sequential'}`>;
 const MODES: readonly Mode[] = [

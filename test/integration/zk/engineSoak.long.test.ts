@@ -1,7 +1,7 @@
 /**
  * Injects random network faults under load. Every request must settle in time, every acknowledged
  * write must persist, and a recursive watch must keep reporting changes. The seed is in the test
- * title; set `ZK_SEED` to reproduce a run.
+ * title; set `ZKW_SEED` to reproduce a run.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -9,14 +9,14 @@ import { afterEach, beforeAll, expect, test } from 'vitest';
 import { Random } from '../../../src/base/random';
 import type { ZPath } from '../../../src/domain/znodes/path';
 import { ZkError } from '../../../src/zk/api/errors';
-import { seedFrom } from '../../tools/vitest/long';
+import { randomSeed } from '../../tools/vitest/long';
 import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, path, text, until } from '../engineSupport';
 
 const SECONDS = 60;
-const SEED = seedFrom('ZK_SEED');
+const SEED = randomSeed();
 const WRITERS = 6;
 const REQUEST_TIMEOUT_MS = 3_000;
 

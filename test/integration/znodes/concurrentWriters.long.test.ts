@@ -16,7 +16,7 @@ import { Random } from '../../../src/base/random';
 import { isWithin, type ZPath } from '../../../src/domain/znodes/path';
 import type { ZkClient } from '../../../src/zk/api/client';
 import { OpCode } from '../../../src/zk/wire/protocol';
-import { seedFrom } from '../../tools/vitest/long';
+import { randomSeed } from '../../tools/vitest/long';
 import { fourLetterWord } from '../../tools/zookeeper/fourLetterWord.mjs';
 import { startProxy, type Proxy } from '../../tools/zookeeper/proxy.mjs';
 import { startEnsemble, type ZkServer } from '../../tools/zookeeper/server.mjs';
@@ -27,7 +27,7 @@ import type { WorkerWriter } from './bulkWorker';
 import { createTrees, Rival, takeSnapshot, type Snapshot } from './concurrentWritersSupport';
 
 const ROUNDS = 50;
-const SEED = seedFrom('ZKW_WRITERS_SEED');
+const SEED = randomSeed();
 const ZKW = fileURLToPath(new URL('../../../dist/cli.js', import.meta.url));
 
 type BulkWriter = 'import' | WorkerWriter;
@@ -266,7 +266,7 @@ async function play(round: Round, rivalStart: 'plan' | 'fault'): Promise<boolean
   return isFaultReached;
 }
 
-describe(`bulk writers racing a rival client (ZKW_WRITERS_SEED=${SEED})`, () => {
+describe(`bulk writers racing a rival client (ZKW_SEED=${SEED})`, () => {
   for (const round of planRounds(new Random(SEED))) {
     const { index, writer, fault, request, nth } = round;
     test(`round ${index}: ${writer}, ${fault} at ${request} ${nth}`, async () => {

@@ -8,7 +8,7 @@ import { describeFeedLine, groupFeedEvents } from '../../../src/services/znodes/
 import { digestId } from '../../../src/zk/api/digestId';
 import { ZnodeCache } from '../../../src/zk/cache/znodeCache';
 import { startKazoo, type Kazoo } from '../../tools/oracles/kazoo.mjs';
-import { seedFrom } from '../../tools/vitest/long';
+import { randomSeed } from '../../tools/vitest/long';
 import { longIt } from '../../tools/vitest/longIt';
 import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
@@ -16,7 +16,7 @@ import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, path, until } from '../engineSupport';
 import { program } from '../zkwProcess';
 
-const SEED = seedFrom('ZKW_FEED_SEED');
+const SEED = randomSeed();
 const EPHEMERAL = { ephemeral: true, makepath: true };
 let server: ZkServer;
 let kazoo: Kazoo;
@@ -71,7 +71,7 @@ for (const [fault, test] of [
   ['disconnected', it],
   ['expired', longIt],
 ] as const) {
-  test(`lists kazoo's changes in order, or marks a gap: ${fault} (ZKW_FEED_SEED=${SEED})`, async () => {
+  test(`lists kazoo's changes in order, or marks a gap: ${fault} (ZKW_SEED=${SEED})`, async () => {
     const root = `/${fault}`;
     const random = new Random(SEED);
     const existing = new Set<string>();

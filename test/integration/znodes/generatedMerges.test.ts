@@ -10,11 +10,11 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { mergeTexts } from '../../fakes/mergeTexts';
-import { effort } from '../../tools/vitest/long';
+import { effort, randomSeed } from '../../tools/vitest/long';
 import { FORMATS, type Config, type ConfigFormat } from './configFormats';
 import { ConfigGenerator } from './configGenerator';
 
-const SEED = Number(process.env['ZKW_SEED'] ?? 1);
+const SEED = randomSeed();
 const MERGES_PER_FORMAT = effort(200, 2000);
 
 /** Maps `entry/key` to its value. `entry/` stands for the entry itself. */

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { listJavaFields } from '../../../src/domain/znodes/values/javaFields';
 import type { ZkClient } from '../../../src/zk/api/client';
 import { resolveClassPath } from '../../tools/maven.mjs';
-import { effort, seedFrom } from '../../tools/vitest/long';
+import { effort, randomSeed } from '../../tools/vitest/long';
 import { QUICK_JVM } from '../../tools/zookeeper/prepare.mjs';
 import { emptyServer } from '../emptyServer';
 import { closeAll, connected, path } from '../engineSupport';
@@ -16,7 +16,7 @@ import { zkwInProcess } from '../zkwProcess';
 
 const SOURCE = join(import.meta.dirname, '../../tools/applications/ZkClientValues.java');
 const POM = new URL('../../tools/applications/zkclient.pom.xml', import.meta.url);
-const SEED = seedFrom('ZKW_SEED');
+const SEED = randomSeed();
 const RANDOM_VALUES = effort(300, 3_000);
 
 let address: string;

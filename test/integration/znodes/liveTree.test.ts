@@ -1,5 +1,5 @@
 // After any browsing, outside changes and outages, the tree shows what kazoo reads, and the server
-// lists a watch for each visible row and for nothing else. `ZKW_TREE_SEED` repeats a long run.
+// lists a watch for each visible row and for nothing else. `ZKW_SEED` repeats a long run.
 
 import fc from 'fast-check';
 import { afterAll, beforeAll, type ExpectStatic, it, vi } from 'vitest';
@@ -17,7 +17,7 @@ import { Sessions } from '../../../src/zk/sessions';
 import { OpCode } from '../../../src/zk/wire/protocol';
 import { type DrawnRow, hasArrow, TreeWindow } from '../../fakes/treeWindow';
 import { type Kazoo, startKazoo } from '../../tools/oracles/kazoo.mjs';
-import { effort, seedFrom } from '../../tools/vitest/long';
+import { effort, randomSeed } from '../../tools/vitest/long';
 import { fourLetterWord } from '../../tools/zookeeper/fourLetterWord.mjs';
 import { startProxy } from '../../tools/zookeeper/proxy.mjs';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
@@ -235,7 +235,7 @@ async function check(scene: Scene, expect: ExpectStatic): Promise<void> {
   }, PATIENCE);
 }
 
-const seed = seedFrom('ZKW_TREE_SEED');
+const seed = randomSeed();
 const generated = fc.sample(fc.array(anyStep, { minLength: 6, maxLength: effort(8, 20) }), {
   seed,
   numRuns: effort(3, 100),

@@ -6,13 +6,13 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { Random } from '../../../src/base/random';
 import type { TransactionStep, ZkClient } from '../../../src/zk/api/client';
 import { startQueueClient } from '../../tools/applications/queues';
-import { seedFrom } from '../../tools/vitest/long';
+import { randomSeed } from '../../tools/vitest/long';
 import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import { useTemporaryFolder } from '../../unit/services/znodes/subtree/savedTrees';
 import { bytes, closeAll, connected, path } from '../engineSupport';
 import { nameChange, spawnZkw, zkwInProcess } from '../zkwProcess';
 
-const SEED = seedFrom('ZKW_SEED');
+const SEED = randomSeed();
 const CONSUMED = 3_000;
 const ITEMS = Array.from({ length: 150 }, (_, index) => `job${index}`);
 /** This pace makes skipping the numbers, writing the items and deleting them take similar times. */

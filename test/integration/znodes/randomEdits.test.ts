@@ -24,7 +24,7 @@ import { RateLimiter } from '../../../src/zk/api/rateLimiter';
 import { Writer } from '../../../src/zk/api/writer';
 import type { Session } from '../../../src/zk/sessions';
 import { startKazoo } from '../../tools/oracles/kazoo.mjs';
-import { effort, seedFrom } from '../../tools/vitest/long';
+import { effort, randomSeed } from '../../tools/vitest/long';
 import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, path, text } from '../engineSupport';
 import { aclText, type CommandEffect, ShadowModel, type Written } from '../zk/shadowModel';
@@ -39,7 +39,7 @@ import { aclText, type CommandEffect, ShadowModel, type Written } from '../zk/sh
  * the same version in those milliseconds.
  */
 const EDITS = effort(500, 10_000);
-const SEED = seedFrom('ZKW_EDITS_SEED');
+const SEED = randomSeed();
 
 const ROOT_OF_ALL = path('/edits');
 const UNLIMITED = { rateLimiter: new RateLimiter({ perSecond: undefined }) };
@@ -49,10 +49,10 @@ const MAX_ZNODES = 60;
 const DISTURBED = 0.1;
 
 test(
-  `${EDITS} random edits concurrent with kazoo (ZKW_EDITS_SEED=${SEED})`,
+  `${EDITS} random edits concurrent with kazoo (ZKW_SEED=${SEED})`,
   { timeout: 180_000 + EDITS * 200 },
   async () => {
-    console.log(`ZKW_EDITS_SEED=${SEED}`);
+    console.log(`ZKW_SEED=${SEED}`);
     const server = await emptyServer();
     const kazoo = await startKazoo(server.connectString);
     const { client } = await connected(server.connectString);

@@ -14,7 +14,7 @@ import { saveZnode, type SaveContext } from '../../../src/ui/znodes/documents/sa
 import type { TransactionStep, ZkClient } from '../../../src/zk/api/client';
 import type { Session } from '../../../src/zk/sessions';
 import { ScriptedUser } from '../../fakes/scriptedUser';
-import { effort, seedFrom } from '../../tools/vitest/long';
+import { effort, randomSeed } from '../../tools/vitest/long';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, path } from '../engineSupport';
@@ -177,11 +177,11 @@ test('an ACL change reports the re-creation and does not journal the old ACL', a
 });
 
 const SAVES = effort(200, 5_000);
-const SEED = seedFrom('ZKW_SAVES_SEED');
+const SEED = randomSeed();
 const USERS = 4;
 
 test(
-  `none of ${SAVES} saves silently overwrites a client that writes and re-creates znodes (ZKW_SAVES_SEED=${SEED})`,
+  `none of ${SAVES} saves silently overwrites a client that writes and re-creates znodes (ZKW_SEED=${SEED})`,
   { timeout: 180_000 + SAVES * 100 },
   async () => {
     const random = new Random(SEED);

@@ -16,7 +16,7 @@ import { liveTree } from '../../../src/services/znodes/subtree/openTree';
 import { openTreeFile } from '../../../src/services/znodes/subtree/treeFile';
 import type { CreateMode, ZkClient } from '../../../src/zk/api/client';
 import { NULL_DATA } from '../../../src/zk/wire/nullData';
-import { effort, seedFrom } from '../../tools/vitest/long';
+import { effort, randomSeed } from '../../tools/vitest/long';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';
 import { bytes, closeAll, connected, path } from '../engineSupport';
@@ -24,7 +24,7 @@ import { Editing } from './editSupport';
 
 const ANN: AclEntry = { scheme: 'digest', id: 'ann:bHmvZ0nfbwBGOkLDbEg3Lv+2xlE=', permissions: 1 };
 const TREES = effort(8, 1_000);
-const SEED = seedFrom('ZKW_TREES_SEED');
+const SEED = randomSeed();
 
 let server: ZkServer;
 let editing: Editing;
@@ -72,7 +72,7 @@ const withoutComments = (text: string): string =>
   text.replaceAll(/^# (?:Znodes|Read|next sequence).*\n/gm, '');
 
 test(
-  `${TREES} random trees round-trip through an export file (ZKW_TREES_SEED=${SEED})`,
+  `${TREES} random trees round-trip through an export file (ZKW_SEED=${SEED})`,
   async () => {
     const random = new Random(SEED);
     const names = ['a', 'b10', 'b9', 'ü #:', "it's", '- x', 'lock-0000000001', '%2F', 'true'];

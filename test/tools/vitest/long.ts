@@ -15,9 +15,9 @@ export function sampleCases<T>(cases: readonly T[], step: number): readonly T[] 
 }
 
 /**
- * Returns a test's random seed: fixed in `npm test` to avoid flakiness, and different in each `npm
- * run test:long`. Set the environment variable to reproduce a run.
+ * Returns the seed of all random tests: fixed in `npm test` to avoid flakiness, and new in each `npm
+ * run test:long`, which prints it. Set `ZKW_SEED` to repeat a run.
  */
-export function seedFrom(variable: string): number {
-  return Number(process.env[variable] ?? effort(1, Date.now() % 1_000_000));
+export function randomSeed(): number {
+  return Number(process.env['ZKW_SEED'] ?? effort(1, Date.now() % 1_000_000));
 }

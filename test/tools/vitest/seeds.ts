@@ -1,5 +1,4 @@
 import fc from 'fast-check';
-import { isLong } from './long';
+import { randomSeed } from './long';
 
-/** Use a fixed seed for property tests in `npm test`, so they can't be flaky. */
-if (!isLong) fc.configureGlobal({ seed: 1 });
+fc.configureGlobal({ seed: randomSeed() });

@@ -6,10 +6,10 @@ import { FolderProblems } from '../../../src/dataFolder/findings';
 import type { Player } from '../../../src/dataFolder/player';
 import { Recording } from '../../../src/dataFolder/recording';
 import { DATA_FOLDERS, unpackDataFolder, observeTree } from '../../tools/recordings/dataFolders';
-import { effort } from '../../tools/vitest/long';
+import { effort, randomSeed } from '../../tools/vitest/long';
 
 const TIMES = effort(10, 3_400);
-const SEED = Number(process.env['ZKW_SEED'] ?? 1);
+const SEED = randomSeed();
 
 /**
  * Errors that are an acceptable outcome for a corrupt file, besides a correct tree or a warning.

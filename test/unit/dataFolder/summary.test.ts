@@ -20,9 +20,9 @@ import {
 } from '../../tools/recordings/busyDay';
 import { unpackDataFolder } from '../../tools/recordings/dataFolders';
 import { expectStagedNight, STAGED_SINCE } from '../../tools/recordings/stagedNight';
-import { seedFrom } from '../../tools/vitest/long';
+import { randomSeed } from '../../tools/vitest/long';
 
-const SEED = seedFrom('ZKW_SEED');
+const SEED = randomSeed();
 
 function removeLater(folder: string): string {
   onTestFinished(() => rmSync(folder, { recursive: true }));

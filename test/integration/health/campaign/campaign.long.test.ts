@@ -27,7 +27,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { afterAll, describe, test, vi } from 'vitest';
 import { runCheck } from '../../../../src/services/health/check/runCheck';
 import { seededRandom } from '../../../simulation/random';
-import { seedFrom } from '../../../tools/vitest/long';
+import { randomSeed } from '../../../tools/vitest/long';
 import type { ConfigLines } from '../../../tools/zookeeper/config.mjs';
 import { keepBusy, openSessions, watch } from '../incidents/scene';
 import { type Fault, type FaultName, FAULTS, KINDS, MILD, PASSING, ROUTINE, SLOW } from './faults';
@@ -117,7 +117,7 @@ function planKind(name: FaultName, seed: number): Plan {
 
 function planRounds(): Plan[] {
   const { ZKW_KINDS, ZKW_SEEDS, ZKW_ROUNDS = 60 } = process.env;
-  const first = seedFrom('ZKW_SEED');
+  const first = randomSeed();
   const groups: Record<string, object> = {
     all: KINDS,
     faults: FAULTS,

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { Random } from '../../../../src/base/random';
 import { zkwInProcess } from '../../../integration/zkwProcess';
-import { effort, seedFrom } from '../../../tools/vitest/long';
+import { effort, randomSeed } from '../../../tools/vitest/long';
 import {
   ask,
   CAPACITY,
@@ -15,7 +15,7 @@ import {
   writeFile,
 } from './askHeadroom';
 
-const SEED = seedFrom('ZKW_SEED');
+const SEED = randomSeed();
 
 describe('a log’s minutes', () => {
   const random = new Random(1);

@@ -21,10 +21,10 @@ import { EMPTY_WHAT_IF, type WhatIf } from '../../../../src/domain/rings/placeme
 import { computeRing, type RingResult } from '../../../../src/ui/rings/compute';
 import { computeKeyTrace } from '../../../../src/ui/rings/keyTrace';
 import { toListedMembers } from '../../../../src/ui/rings/memberWatcher';
-import { effort, seedFrom } from '../../../tools/vitest/long';
+import { effort, randomSeed } from '../../../tools/vitest/long';
 import { ok, place } from '../../domain/rings/placement/place';
 
-const RUNS = { numRuns: effort(2, 60), seed: seedFrom('ZKW_SEED') };
+const RUNS = { numRuns: effort(2, 60), seed: randomSeed() };
 const HASHING = presets.filter(({ policy }) => !policy);
 
 /** Numbered keys would cluster under FNV. Addresses are scattered, and every preset accepts them. */

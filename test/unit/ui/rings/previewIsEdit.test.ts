@@ -4,7 +4,7 @@ import { toTraffic } from '../../../../src/domain/rings/keys/countedKeys';
 import type { Placement } from '../../../../src/domain/rings/placement/placement';
 import { extendWhatIf } from '../../../../src/domain/rings/placement/whatIf';
 import { draftEdit } from '../../../../src/domain/rings/proxies/edit/editPool';
-import { effort, seedFrom } from '../../../tools/vitest/long';
+import { effort, randomSeed } from '../../../tools/vitest/long';
 import { overload, writeRemedy } from '../../domain/rings/headroom/followRemedy';
 import {
   generateAddresses,
@@ -17,7 +17,7 @@ import {
   writeChange,
 } from '../../domain/rings/seededPools';
 
-const SEED = seedFrom('ZKW_SEED');
+const SEED = randomSeed();
 const KEYS = Array.from({ length: 300 }, (_, i) =>
   Buffer.from(`/k/${((i * 2_654_435_761) >>> 0).toString(36)}`),
 );

@@ -22,11 +22,11 @@ import {
   walkRing,
 } from '../../../../simulation/placer';
 import { seededRandom } from '../../../../simulation/random';
-import { effort, seedFrom } from '../../../../tools/vitest/long';
+import { effort, randomSeed } from '../../../../tools/vitest/long';
 import { inputOf, planned, SAMPLES, valueOf } from '../plan/planSupport';
 import { describeWorkload, type Measured, measurePool } from './placedPool';
 
-const seed = seedFrom('ZKW_POOL_SEED');
+const seed = randomSeed();
 const random = seededRandom(seed);
 
 /** Larger pools have too many combinations of failures to try. */

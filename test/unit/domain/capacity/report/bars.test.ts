@@ -15,10 +15,10 @@ import {
 } from '../../../../../src/domain/capacity/report/runsOut';
 import { GIB } from '../../../../../src/domain/common/numbers';
 import { isProblems } from '../../../../../src/domain/common/problem';
-import { effort, seedFrom } from '../../../../tools/vitest/long';
+import { effort, randomSeed } from '../../../../tools/vitest/long';
 import { anyPlan, type Draft, evaluateDraft, multiply, set, withExamples } from '../plan/drafts';
 
-const seed = seedFrom('ZKW_SEED');
+const seed = randomSeed();
 
 function evaluate(draft: Draft): EvaluatedPlan {
   const evaluated = evaluateDraft(draft);

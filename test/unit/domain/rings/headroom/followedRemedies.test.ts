@@ -2,12 +2,12 @@ import { expect, it } from 'vitest';
 import { sum, sumOf } from '../../../../../src/domain/common/arithmetic';
 import { inventServers } from '../../../../../src/domain/rings/headroom/serverCount';
 import { classifyUtilization, UTILIZATION_GOAL } from '../../../../../src/domain/rings/rates';
-import { effort, seedFrom } from '../../../../tools/vitest/long';
+import { effort, randomSeed } from '../../../../tools/vitest/long';
 import { addresses, place } from '../placement/place';
 import { generateAddresses, generatePool } from '../seededPools';
 import { overload, writeRemedy } from './followRemedy';
 
-const SEED = seedFrom('ZKW_SEED');
+const SEED = randomSeed();
 const POOLS = effort(6, 480);
 const ADDRESS_SETS = effort(5, 10);
 

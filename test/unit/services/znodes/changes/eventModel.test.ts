@@ -3,9 +3,9 @@ import { closeAll } from '../../../../integration/engineSupport';
 import { LoggedSandbox } from '../../../../integration/sandbox/loggedSandbox';
 import { EventStory } from '../../../../integration/znodes/model/eventStory';
 import { classify } from '../../../../integration/znodes/model/races';
-import { effort, seedFrom } from '../../../../tools/vitest/long';
+import { effort, randomSeed } from '../../../../tools/vitest/long';
 
-const FIRST_SEED = seedFrom('ZKW_SEED');
+const FIRST_SEED = randomSeed();
 const STORIES = effort(24, 1_200);
 
 it(
