@@ -6,7 +6,7 @@ import { generateFiles, evaluateSample } from './configSupport';
 
 const FIXTURES = join(import.meta.dirname, '../../../../fixtures/config');
 const MANUAL = readFileSync(
-  join(import.meta.dirname, '../../../../../media/docs/capacity/config-files.md'),
+  join(import.meta.dirname, '../../../../../media/docs/capacity/generated-files.md'),
   'utf8',
 );
 
