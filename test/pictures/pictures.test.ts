@@ -264,7 +264,7 @@ describe('the static sample', () => {
     await register(client, 'inventory-8');
     await line('10.0.3.8:8080 joined').waitFor();
     await workbench.row('inventory-8').waitFor();
-    await screenshot(workbench, 'history', { from: 'sideBar' });
+    await capture(workbench, 'history', { from: 'sideBar' });
     await client.close();
     await workbench.closeEditors();
   });

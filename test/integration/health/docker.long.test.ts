@@ -37,7 +37,7 @@ const fill = (command: string): string =>
 
 /** Returns a command from the manual's table, for one container (0) or for Compose (1). */
 async function readManual(task: string, column: number): Promise<string> {
-  const manual = await readFile('media/docs/znodes/connect.md', 'utf8');
+  const manual = await readFile('media/docs/operations/ensembles-in-docker.md', 'utf8');
   const row = manual.split('\n').find((line) => line.startsWith(`| ${task} |`)) ?? '';
   return fill(/`(.+)`/.exec(row.split('|')[column + 2] ?? '')?.[1] ?? 'false');
 }

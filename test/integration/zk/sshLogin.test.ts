@@ -225,7 +225,7 @@ describe('with a password', WITH_PASSWORDS, () => {
       );
     const error = await run(false).catch(String);
     const [, setting = '', login = ''] = /“(ControlPath .*?)”.*“(ssh .*?) HOST”/.exec(error) ?? [];
-    for (const page of ['connect.md', 'connect.zh-cn.md']) {
+    for (const page of ['connection-settings.md', 'connection-settings.zh-cn.md']) {
       const manual = await readFile(
         join(import.meta.dirname, '../../../media/docs/znodes', page),
         'utf8',
