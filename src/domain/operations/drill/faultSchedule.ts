@@ -4,7 +4,8 @@
  * A lock's znode appears before its program has the lock, and libraries retry that part themselves,
  * so the program's own error handling would never run. That is why the connection first drops while
  * a lock is being taken, and each fault then comes while it is held. A program with several locks
- * gets a fault again for each lock that it missed.
+ * gets a fault again for each lock that it missed. The drop aims at the lock's release, going by the
+ * longest turn so far. If turns prove to be longer, it may have come too early, and is repeated once.
  *
  * A program that is slow to register again may be just as slow to register twice by mistake. If it
  * turns out to be slower than the first drop allowed for, the connection drops once more at the end.
@@ -22,6 +23,8 @@ const MAX_TARGETS = 3;
 const PATIENT_TURNS = 8;
 /** A program doesn't react equally fast each time. */
 const MARGIN_MS = 1_000;
+/** Turns of the same job differ by about this much. */
+const TURN_JITTER_MS = 250;
 
 interface Lock {
   readonly path: ZPath;
@@ -49,6 +52,8 @@ export class FaultSchedule {
   ];
   /** For each fault that has run, the locks that were held when it came. */
   private readonly hits = new Map<DrillFault, Set<ZPath>>();
+  /** For each lock whose drop may yet be repeated, the length of a turn that the drop assumed. */
+  private readonly assumedTurnMs = new Map<ZPath, number>();
   private hasRepeatedDrop = false;
   private targets: readonly Lock[] | undefined;
 
@@ -70,6 +75,21 @@ export class FaultSchedule {
       if (target || (step.moment === 'held' && !this.hits.has(step.fault))) {
         return { ...step, target, reactionMs: 0 };
       }
+    }
+
+    const outlasted = targets.find(
+      ({ path }) =>
+        this.findLongestHeldMs(path) > (this.assumedTurnMs.get(path) ?? Infinity) + TURN_JITTER_MS,
+    );
+    if (outlasted) {
+      this.assumedTurnMs.set(outlasted.path, Infinity);
+      return {
+        fault: 'drop',
+        moment: 'held',
+        covered: new Set(),
+        target: outlasted,
+        reactionMs: 0,
+      };
     }
 
     const reactionMs = findSlowestRegistration(tested);
@@ -107,11 +127,18 @@ export class FaultSchedule {
       if (!this.resources.parents.get(path)?.isLockHeld(now)) continue;
       hits.add(path);
       covered.add(path);
+      if (fault === 'drop' && !this.assumedTurnMs.has(path)) {
+        this.assumedTurnMs.set(path, this.findLongestHeldMs(path));
+      }
     }
   }
 
   wasHeldInEachFault(path: ZPath): boolean {
     return FAULTS.every((fault) => this.hits.get(fault)?.has(path));
+  }
+
+  private findLongestHeldMs(path: ZPath): number {
+    return this.resources.parents.get(path)?.longestHeldMs ?? 0;
   }
 }
 
