@@ -11,7 +11,6 @@ import { groupByHashedPart, type KeyTraffic, nameHashedPart } from '../placement
 const SHOWN_KEYS = 3;
 const MAX_KEY_LENGTH = 60;
 
-/** It is plain data, because the page's worker has no translations. */
 export interface KeysRead {
   /** The keys that the placement can tell apart. With `balance uri`, `/a?x` and `/a?y` are one. */
   readonly distinct: number;

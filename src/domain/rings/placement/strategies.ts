@@ -14,7 +14,7 @@ const MAX_SCORES = 1e8;
 
 /**
  * The results for one preset. Fractions are 0 to 1, and unset if they are unknown or if keys have no
- * fixed server. It holds no text, because the page's worker has no translations.
+ * fixed server.
  */
 export interface Strategy {
   readonly preset: string;

@@ -64,7 +64,7 @@ describe('a bulk change', () => {
   it('lists its writes in tree order, and counts them', async () => {
     const changes = { creates: [{ path: '/c' }], deletes: [{ path: '/b' }] };
     const { bulk, printed } = await start({ changes, result: { journalId } });
-    expect(await bulk()).toEqual({ code: 0, refused: [], isFinished: true });
+    expect(await bulk()).toEqual({ code: 0, refused: [], races: [], isFinished: true });
     expect(printed.stdout).toBe('~\t/a\n-\t/b\n+\t/c\n');
     expect(printed.stderr).toBe(
       `created 0, changed 1, deleted 0; change ${shortIdOf(journalId)}\n`,
