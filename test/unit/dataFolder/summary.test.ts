@@ -228,6 +228,22 @@ describe('the rules', { timeout: 60_000 }, () => {
     ]);
   });
 
+  it.each(['/', '/other'])('counts all of a deleted subtree in the summary of %s', async (top) => {
+    const log = quietDay();
+    const paths = ['a', 'b', 'c'].flatMap((name) => [`/other/${name}`, `/other/${name}/x`]);
+    log.runTool(
+      60,
+      paths.map((path) => ['create', path]),
+    );
+    log.runTool(
+      TWO_AM,
+      [...paths.toReversed(), '/other'].map((path) => ['delete', path]),
+    );
+    expect(episodesOf(await summarize(write(log), top))).toEqual([
+      '/other deleted, with 6 znodes below it',
+    ]);
+  });
+
   it('joins the sessions of a shell loop', async () => {
     const log = quietDay();
     for (const i of range(3)) log.runTool(TWO_AM + i / 2, [['create', `/other/route-${i}`]]);
