@@ -72,15 +72,14 @@ export class MergedLog {
     const quorumZxid =
       lastZxids.toSorted((a, b) => compareZxids(b, a))[lastZxids.length >> 1] ?? 0n;
     if (epochOf(zxid) === 0n || !this.hasFiles) return;
-    if (lastZxids.length === 1 && zxid === quorumZxid) {
+    // A running server's log grows while it is read.
+    if (lastZxids.length === 1 && zxid >= quorumZxid) {
       findings.note(
         l10n.t(
           'The last transactions may never have been committed: only the folders of the other servers can confirm them.',
         ),
       );
-    }
-
-    if (zxid > quorumZxid) {
+    } else if (zxid > quorumZxid) {
       findings.note(
         l10n.t(
           'Transactions after {0} are in the logs of too few servers: they may never have been committed.',

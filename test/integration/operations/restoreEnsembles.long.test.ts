@@ -72,6 +72,15 @@ describe('zkw restore', { timeout: 300_000 }, () => {
     expect(stdout).not.toMatch(/"severity": ?"error"/);
   });
 
+  it('passes the health check on servers that allow only srvr', async () => {
+    const { ensemble, servers } = await startThree({ '4lw.commands.whitelist': 'srvr' });
+    await withKazoo(ensemble, (kazoo) => kazoo.create('/billing', '100'));
+    await stopAll(servers);
+    await installFolder((await restore('/', ...dataOf(servers))).folder, ...servers);
+    const { code, stdout } = await zkw(['check', ensemble.connectString]);
+    expect(code, stdout).toBe(0);
+  });
+
   it('repairs a server that returns with its folder from before the restore', async () => {
     const { ensemble, servers } = await startThree();
     const { mzxid } = await withKazoo(ensemble, async (kazoo) => {

@@ -63,9 +63,15 @@ export function findDisagreements(servers: readonly MemberSample[]): Disagreemen
 export const hasRivalLeaders = (disagreements: readonly Disagreement[]): boolean =>
   disagreements.some(({ kind }) => kind === 'leaders' || kind === 'standalone');
 
+/** The first leader after `zkw restore` shows the folder's empty list, which contradicts no other. */
+export const showsNoMembers = (server: MemberSample | undefined): boolean =>
+  server !== undefined &&
+  roleOf(server) === 'leader' &&
+  selfReportOf(server)?.list?.members.length === 0;
+
 function listKeyOf(server: MemberSample): string | undefined {
   const list = selfReportOf(server)?.list;
-  return list && keyOfList(list);
+  return list && !showsNoMembers(server) ? keyOfList(list) : undefined;
 }
 
 /** Keeper's zxid has no epoch. */

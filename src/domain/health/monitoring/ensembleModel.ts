@@ -3,6 +3,7 @@ import {
   type Disagreement,
   epochOfServer,
   findDisagreements,
+  showsNoMembers,
   hasRivalLeaders,
 } from './disagreements';
 import {
@@ -354,7 +355,7 @@ function identifyServers(
         isVoter: list.members.some((entry) => entry.id === id && entry.isVoter),
       };
     });
-  return { servers, list, isLeaderListDoubted: followed !== undefined };
+  return { servers, list, isLeaderListDoubted: followed !== undefined && !showsNoMembers(leader) };
 }
 
 /** Returns the list that all other servers agree on, if the leader may well run with it too. */
