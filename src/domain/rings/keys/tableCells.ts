@@ -13,8 +13,10 @@ export const SEPARATORS = ['\t', ';', ',', '|'];
 
 /** A line that only draws a frame or counts the rows, as in the tables of mysql, psql and Markdown. */
 const FRAME = /^(?=.*--)[-+|:= ]+$|^\(\d+ rows?\)$|^\d+ rows? in set/;
+/** One of Unicode's box-drawing characters, in UTF-8. */
+const BOX = /\xe2[\x94\x95][\x80-\xbf]/;
 /** What stands between the cells of other text, such as JSON or `key=count`. A colon alone is part of a key. */
-const PUNCTUATION = /(?:["']:|: |[ \t|=,;"'()[\]{}])+/;
+const PUNCTUATION = new RegExp(String.raw`(?:["']:|: |[ \t|=,;"'()[\]{}]|${BOX.source})+`);
 
 export const countCells = (row: Cells): number => row.filter((cell) => cell !== '').length;
 
@@ -36,6 +38,12 @@ export const splitAtPunctuation = (text: string): Cells =>
     .split(PUNCTUATION)
     .filter((cell) => cell !== '');
 
+const splitAtBox = (text: string): Cells =>
+  text
+    .split(BOX)
+    .map(trimKey)
+    .filter((cell) => cell !== '');
+
 /** Returns the first separator that splits most rows. Keys often hold `|`, so headings must show it. */
 export function findSeparator(texts: readonly string[]): string | undefined {
   return SEPARATORS.find((separator) => {
@@ -52,8 +60,9 @@ export function findSeparator(texts: readonly string[]): string | undefined {
 export function fitSplitter(texts: readonly string[], fits: (row: Cells) => boolean): RowSplitter {
   const splitters: RowSplitter[] = [
     ...SEPARATORS.map(splitAt),
-    (text) => [trimKey(text).split(/:? +/)],
-    (text) => [splitAtPunctuation(text)],
+    ...[splitAtBox, (text: string) => trimKey(text).split(/:? +/), splitAtPunctuation].map(
+      (split) => (text: string) => (FRAME.test(trimKey(text)) ? [] : [split(text)]),
+    ),
   ];
   const score = (split: RowSplitter): number => texts.flatMap(split).filter(fits).length;
   return splitters.reduce((best, split) => (score(split) > score(best) ? split : best));

@@ -60,6 +60,49 @@ const LISTED = {
 const YES = { code: 0, answer: expect.stringMatching(/^Yes\./) as string };
 const refused = (cause: string) => ({ code: 3, answer: expect.stringContaining(cause) as string });
 
+describe('a database’s counts, where no single key overloads a server', () => {
+  const rows = times(3_000, (i): Row => [`product:${md5(i)}`, Math.ceil(20_000 / (i + 2))]);
+  const boxed = (key: string, count: number | string): string => `│ ${key} │ ${count} │`;
+  const FORMS = {
+    pipes: each((key, count) => `${key}|${count}`, rows),
+    JSON: `[${each((key, count) => `${JSON.stringify({ item: key, n: count })},`, rows)}]`,
+    box: lines('┌──┬──┐', boxed('key', 'count(*)'), '├──┼──┤', each(boxed, rows), '└──┴──┘'),
+  };
+
+  it.each(Object.entries(FORMS))(
+    'gets no "Yes" with the counts in its keys: %s',
+    async (_, text) => {
+      expect((await judge('clean.csv', csv('', rows))).code).toBe(1);
+      expect((await judge('counts.txt', text)).code).toBe(3);
+    },
+  );
+
+  it.each([
+    FORMS.box,
+    lines(
+      'key  count',
+      '---  -----',
+      each((key, count) => `${key}  ${count}`, rows),
+    ),
+  ])('gives the clean file’s answer once the columns are named', async (text) => {
+    const named = await judge('counts.txt', text, TWEMPROXY, '--columns', 'key,count');
+    expect(named).toEqual(await judge('clean.csv', csv('', rows)));
+  });
+
+  it('recognizes a top list whose first key is far from hot', async () => {
+    const top = each((key, count) => `${key}|${count + 300}`, rows.slice(5));
+    expect(await judge('top.txt', top)).toMatchObject({ code: 3 });
+  });
+
+  it('refuses keys in single quotes', async () => {
+    const quoted = lines(
+      "'key','count'",
+      each((key, count) => `'${key}',${count}`, rows),
+    );
+    expect(await judge('quoted.csv', quoted)).toMatchObject(refused('without quotes'));
+  });
+});
+
 describe('traffic with a hot key', () => {
   it.each<[string, string | Buffer, object]>([
     ['counts.csv', csv('a'), NO],
