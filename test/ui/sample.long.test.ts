@@ -323,7 +323,7 @@ describe('the window of npm start', { tags: 'sample', timeout: 1_200_000 }, () =
     await expect
       .poll(() => answer.innerText())
       .toMatch(
-        /add about 2 more.*Or keep your settings, and add about 3 more.*is at 84%.*is at 10\d%/s,
+        /add about 2 more.*Or keep your settings, and add about 3 more.*is at 84%.*reaches 10\d%/s,
       );
     await workbench.screenshot('sample-headroom');
     await workbench.closeEditors();

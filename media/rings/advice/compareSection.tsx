@@ -112,11 +112,15 @@ function Strategies({ rows }: { readonly rows: readonly Strategy[] }) {
 function describePercentages({ keys, requests }: Distribution): string {
   if (keys === 0) {
     return l10n.t(
-      'Percentages are the hash space that gets another server, which doesn’t have its data.',
+      'Each percentage is how much of the hash space would move to another server, without its data.',
     );
   }
 
   return requests > keys
-    ? l10n.t('Percentages are the requests that get another server, which doesn’t have their data.')
-    : l10n.t('Percentages are the keys that get another server, which doesn’t have their data.');
+    ? l10n.t(
+        'Each percentage is how many of the requests would move to another server, without their data.',
+      )
+    : l10n.t(
+        'Each percentage is how many of the keys would move to another server, without their data.',
+      );
 }

@@ -210,7 +210,9 @@ function describeLoad(
   const gets = l10n.t('{0} gets {1}', top.name, describeShare(distribution, top.after));
   const ratio = formatRatio(top.ratio);
   // How evenly our guess spreads the keys says nothing about the user's ring.
-  if (snapshot.isGuess) return [l10n.t('A hypothetical ring'), l10n.t('{0}.', gets)];
+  if (snapshot.isGuess) {
+    return [l10n.t('An example ring: your clients’ algorithm is unknown'), l10n.t('{0}.', gets)];
+  }
 
   // nginx hashes the keys of a down server again, which can put them all on one of the others.
   const preset = snapshot.presets.find(({ id }) => id === snapshot.preset);

@@ -319,7 +319,10 @@ function describeMethods(
     kubectl: '--apply --kubectl',
     command: `--apply --run ${shellQuote(exampleCommand(isResize, { ...route, logCommand: saved?.logCommand }))}`,
   };
-  return l10n.t('to act, add {0}', methods.map(({ kind }) => flags[kind]).join(' | ') || '--apply');
+  return l10n.t(
+    'to make the change, add {0}',
+    methods.map(({ kind }) => flags[kind]).join(' | ') || '--apply',
+  );
 }
 
 /** Checks the options, and returns the times that they set. */

@@ -8,11 +8,16 @@ import { printError } from './output';
  *   nothing to do
  */
 export function endPreview(nextStep: string | undefined): void {
-  printError(l10n.t('nothing was changed; {0}', nextStep ?? l10n.t('there is nothing to do')));
+  printError(
+    l10n.t(
+      'this was only a preview, so nothing was changed; {0}',
+      nextStep ?? l10n.t('there is nothing to do'),
+    ),
+  );
 }
 
 /** Says how to go on after `--dry-run`, given the flags that the change still needs. */
 export const describeRealRun = (flags = ''): string =>
   flags
-    ? l10n.t('to act, replace --dry-run with {0}', flags)
-    : l10n.t('to act, leave out --dry-run');
+    ? l10n.t('to make the change, replace --dry-run with {0}', flags)
+    : l10n.t('to make the change, leave out --dry-run');

@@ -37,7 +37,7 @@ export function labelRingState({ kind }: RingState): string {
   return {
     exact: l10n.t('Exact'),
     chosen: l10n.t('Your choice'),
-    hypothetical: l10n.t('Hypothetical'),
+    hypothetical: l10n.t('Unconfirmed'),
     none: l10n.t('No ring'),
   }[kind];
 }

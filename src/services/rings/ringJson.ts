@@ -16,7 +16,12 @@ export function withPlacementNotes<T extends { placement: Placement; state: Ring
 }
 
 /** Returns the fields that a ring's state adds to `--json`. */
-export const ringStateJson = ({ kind, ...rest }: RingState) => ({ state: kind, ...rest });
+export const ringStateJson = ({ kind, reason, caveats, notes }: RingState) => ({
+  state: kind,
+  reason,
+  caveats,
+  notes,
+});
 
 /** Returns the fields that say which ring a report is about. */
 export const ringHeadJson = ({ preset, options }: Placement, state: RingState | undefined) => ({

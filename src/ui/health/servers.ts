@@ -58,7 +58,7 @@ export function listMembers({ sample, window }: Reading): MemberRow[] {
     const { zxid = -1n, version = '', uptimeMs } = own ?? {};
     const lag = own && lags.get(address);
     const label = displayName(address, MAX_LABEL);
-    const behind = lag ? l10n.t('{0} behind', formatCount(lag)) : '';
+    const behind = lag ? describeLag(lag) : '';
     return {
       id,
       isVoter: member.isVoter,
@@ -99,3 +99,8 @@ function formatPercentiles(member: MemberSample): string[] {
     [latency?.p50, latency?.p99, latency?.p999].map(format),
   );
 }
+
+const describeLag = (transactions: number): string =>
+  transactions === 1
+    ? l10n.t('1 transaction behind')
+    : l10n.t('{0} transactions behind', formatCount(transactions));

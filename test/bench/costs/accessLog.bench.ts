@@ -47,7 +47,7 @@ function* generateLog(lines: number, pickPage = REPEATED_PAGES['a long tail']): 
 async function runZkw(pool: string, keys: string, input?: Iterable<Buffer>) {
   const rates = ['--requests', String(RATES.requests), '--capacity', String(RATES.capacity)];
   const args = [program, 'ring', 'shares', '--pool', pool, '--keys', keys, ...rates, '--json'];
-  const result = await runNode(args, input, /^zkw: (?:A sample|Hypothetical).*\n/gm);
+  const result = await runNode(args, input, /^zkw: (?:A sample|Unconfirmed).*\n/gm);
   expect(JSON.parse(result.stdout)).toHaveProperty('headroom.busiest');
   return result;
 }

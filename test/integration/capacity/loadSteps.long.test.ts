@@ -94,5 +94,7 @@ it('does not blame the server for a slowed generator', async () => {
     XDG_STATE_HOME: folder,
     NODE_OPTIONS: `--require ${JSON.stringify(hook)}`,
   });
-  expect(stdout).toMatch(/handled at least [\d.]+× the planned load\. Limited by this machine/);
+  expect(stdout).toMatch(
+    /handled at least [\d.]+× the planned load\. The test was limited by this machine/,
+  );
 }, 120_000);

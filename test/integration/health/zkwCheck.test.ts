@@ -51,7 +51,7 @@ describe('zkw check', () => {
 
   it('prints the claims and the limits with --details', async () => {
     const { stdout } = await check('--details');
-    expect(stdout).toContain('Same data: confirmed.');
+    expect(stdout).toContain('Servers are in sync: yes.');
     expect(stdout).toMatch(/Nearest known limit: .*; \d unknown\n[^]*one server down .* unknown/);
   });
 

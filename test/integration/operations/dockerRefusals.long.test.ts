@@ -88,7 +88,7 @@ async function follow(command: string, firstAddress: string, firstFlags = '') {
     const output = `${line}\n${stdout}${stderr}`;
     const commands = findAdvisedCommands(output);
     const flag =
-      /to act, add .*(--apply --run 'ssh[^']+')/.exec(stderr)?.[1] ??
+      /to make the change, add .*(--apply --run 'ssh[^']+')/.exec(stderr)?.[1] ??
       /, add (--(?:confirm|on|allow|clients).*?)(?: or --| \(see |\.?$)/m.exec(output)?.[1];
     let remedy;
     if (/own\s+address\s+in\s+the\s+connect/.test(output)) {

@@ -43,7 +43,7 @@ export function listChoices(headroom: HeadroomJson): Choice[] {
       serversToAdd,
       line: setting?.scope === 'pool' ? setting.line : undefined,
       reweigh: (weight: number) => (weight === 0 ? 0 : (sameWeight ?? weight * factor)),
-      newServerWeight: readNumber(/more with weight (\d+)/),
+      newServerWeight: readNumber(/more servers? with weight (\d+)/),
       moved,
     };
   });

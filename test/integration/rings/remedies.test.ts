@@ -32,8 +32,8 @@ describe('a setting that saves servers', () => {
   it('comes second if it is a weight, and each choice says what it moves', async () => {
     const answer = await ask(haproxy(TEN_PLAIN), 10_000);
     expect(answer.lines.slice(0, 2)).toEqual([
-      'Are these servers enough? No. Add about 14 more to stay within 70% after a failure. 60% of the hash space would move to servers that lack its data.',
-      'Or use `weight 100` on every server, and add about 7 more. That would move 94%.',
+      'Are these servers enough? No. Add about 14 more servers to keep each within 70% of its capacity after a failure. 60% of the hash space would move to other servers, but the data would stay behind.',
+      'Or use `weight 100` on every server, and add about 7 more servers. That would move 94% of the hash space.',
     ]);
     expect(answer).toMatchObject({ serversToAdd: 14, alternative: { serversToAdd: 7 } });
     expect(answer.setting).toBeUndefined();
@@ -44,8 +44,12 @@ describe('a setting that saves servers', () => {
   it('comes first if it repairs a hash that crowds the keys', async () => {
     const ids = Array.from({ length: 10_000 }, (_, i) => `order:${50_001 + i}`);
     const { lines } = await ask(twemproxy(8), 8_000, ids);
-    expect(lines[0]).toMatch(/No\. Use `hash: murmur`, and add about \d more to stay within 70%\./);
-    expect(lines[1]).toMatch(/^Or keep your settings, and add about \d+ more\. That would move/);
+    expect(lines[0]).toMatch(
+      /No\. Use `hash: murmur`, and add about \d more servers to keep each within 70% of its capacity\./,
+    );
+    expect(lines[1]).toMatch(
+      /^Or keep your settings, and add about \d+ more servers\. That would move/,
+    );
   });
 
   it('is never another hash for keys that don’t crowd', async () => {
@@ -62,7 +66,7 @@ describe('equal weights', () => {
     const canary = nginx('', ['weight=33', 'weight=33', 'weight=33', 'weight=1']);
     const { lines, newServerWeight } = await ask(canary, 1_900);
     expect(lines[0]).toMatch(
-      / Add about 1 more with weight 33 to stay within 70% after a failure\.$/,
+      / Add about 1 more server with weight 33 to keep each within 70% of its capacity after a failure\.$/,
     );
     expect(lines[1]).toBe(
       `Or use weight 33 on every server in use, with no new servers. ${CANARY_WARNING}`,
@@ -83,7 +87,9 @@ describe('equal weights', () => {
 
 it('multiplies the weights instead of giving one to a drained server', async () => {
   const { lines } = await ask(haproxy([...TEN_PLAIN, 'weight 0']), 10_000);
-  expect(lines[1]).toMatch(/^Or use every weight times 100, .* about \d more with weight 100\./);
+  expect(lines[1]).toMatch(
+    /^Or use every weight times 100, .* about \d more servers with weight 100\./,
+  );
 });
 
 // Real twemproxy moved 75% of the keys. A new server that sorts first would move only 25%.
@@ -98,7 +104,9 @@ describe('a pool without failover', () => {
   it('gets a count if it is too busy while all servers are up', async () => {
     const { verdict, lines } = await ask(twemproxy(3), 3_600);
     expect(verdict).toBe('overloaded');
-    expect(lines[0]).toMatch(/No\. Add about 3 more to stay within 70%\. 51% of the hash space/);
+    expect(lines[0]).toMatch(
+      /No\. Add about 3 more servers to keep each within 70% of its capacity\. 51% of the hash space/,
+    );
   });
 
   it('gets no count otherwise, although a failure would overload it if it failed over', async () => {

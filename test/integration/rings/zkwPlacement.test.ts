@@ -243,7 +243,9 @@ describe('zkw ring move', () => {
 
   it('prints warnings about the new server list', async () => {
     const args = ['ring', 'move', '--preset', 'jump', '--servers', '@three', '--to', '@heavy'];
-    expect((await run(...args)).stderr).toMatch(/^zkw: warning: .* ignores weights here\.\n$/);
+    expect((await run(...args)).stderr).toMatch(
+      /^zkw: warning: .* ignores the servers’ weights\.\n$/,
+    );
   });
 
   it('moves nothing between identical server lists', async () => {

@@ -93,7 +93,7 @@ it('names the tenant that overloads a shard', async () => {
 
 it('states the condition of a hypothetical ring, until the user chooses', async () => {
   const args = ['shares', ...znode('/services/inventory')];
-  expect((await ring(...args)).stderr).toContain('Hypothetical: Choose your clients’ algorithm');
+  expect((await ring(...args)).stderr).toContain('Unconfirmed: Choose your clients’ algorithm');
   expect(await json(...args, '--preset', 'rendezvous')).toMatchObject({ state: 'chosen' });
   expect((await ring(...args, '--preset', 'jump')).stderr).toContain('with 9 before 10');
 });

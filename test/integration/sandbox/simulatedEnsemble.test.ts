@@ -40,7 +40,7 @@ const describeServers = () =>
   );
 
 it('names only --apply as the way to restart the sandbox', async () => {
-  expect((await zkw('restart')).stderr).toMatch(/to act, add --apply\n/);
+  expect((await zkw('restart')).stderr).toMatch(/to make the change, add --apply\n/);
 });
 
 longIt(

@@ -33,7 +33,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-const ACT = 'to act, leave out --dry-run';
+const ACT = 'to make the change, leave out --dry-run';
 const PREVIEWS = {
   'set C /app/a 2 --dry-run': ACT,
   'create C /app/b --dry-run': ACT,
@@ -41,14 +41,14 @@ const PREVIEWS = {
   'rm C -r /app --dry-run': ACT,
   'cp C /app /copy --dry-run': ACT,
   'mv C /app /moved --dry-run': ACT,
-  'acl C /app world:anyone:r --dry-run': 'to act, replace --dry-run with --force',
+  'acl C /app world:anyone:r --dry-run': 'to make the change, replace --dry-run with --force',
   'replace C /app --text 1 2 --dry-run': ACT,
   'quota C /app count=5 --dry-run': ACT,
   'import F C /app --dry-run': ACT,
-  'undo C --discard --dry-run': 'to act, replace --dry-run with --change',
-  'undo C --dry-run': 'to act, replace --dry-run with --change',
-  'restart C': 'to act, add --apply',
-  'restart C --json': 'to act, add --apply',
+  'undo C --discard --dry-run': 'to make the change, replace --dry-run with --change',
+  'undo C --dry-run': 'to make the change, replace --dry-run with --change',
+  'restart C': 'to make the change, add --apply',
+  'restart C --json': 'to make the change, add --apply',
   'members C --remove 3': 'resolve the problem above',
   'rebalance C': 'there are no connections to move',
 };
@@ -66,7 +66,9 @@ it.each(Object.entries(PREVIEWS))(
   async (line, next) => {
     const before = await run('ls C / -lR --json');
     const output = await readMergedOutput(line);
-    expect(output.trimEnd().split('\n').at(-1)).toContain(`zkw: nothing was changed; ${next}`);
+    expect(output.trimEnd().split('\n').at(-1)).toContain(
+      `zkw: this was only a preview, so nothing was changed; ${next}`,
+    );
     expect(await run('ls C / -lR --json')).toEqual(before);
   },
 );

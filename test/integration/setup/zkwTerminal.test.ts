@@ -148,6 +148,14 @@ describe('output', () => {
     expect(lines.at(-1)).toMatch(/^Exported 1,101 znodes to many.yaml \([\d.]+ s\)\r\n$/);
   });
 
+  it('has aligned sizes with headings in a terminal', async () => {
+    await kazoo.create('/sized/child', 'x'.repeat(2048), { makepath: true });
+    const terminal = new Terminal(`"${process.execPath}" "${program}" sizes ${address} /sized`);
+    expect(await terminal.exitCode).toBe(0);
+    expect(terminal.output).toContain('Znodes      Size        Path\r\n');
+    expect(terminal.output).toContain('1           2 KiB       /sized/child\r\n');
+  });
+
   it('is JSON with --json, with values as text where possible', async () => {
     await kazoo.create('/json/text', '30', { makepath: true });
     await kazoo.create('/json/binary', Buffer.from([0xff]));

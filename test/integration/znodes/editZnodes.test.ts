@@ -635,7 +635,7 @@ describe('editing an ACL', () => {
     );
     await acl(at(session, '/tree'), user);
     expect(user.asked.at(-1)).toMatch(
-      /Change the ACL of \/tree, \/tree\/a, \/tree\/a\/b, \/tree\/c\?.*\n1 more cannot be changed: \/tree\/alices/,
+      /Change the ACL of \/tree, \/tree\/a, \/tree\/a\/b, \/tree\/c\?.*\nOther znodes that cannot be changed \(1\): \/tree\/alices/,
     );
     expect(user.notices.at(-1)?.message).toBe(
       'Changed the ACL of /tree, /tree/a, /tree/a/b, /tree/c.',

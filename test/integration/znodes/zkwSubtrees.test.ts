@@ -162,7 +162,8 @@ describe('zkw export, diff and import', () => {
     ).toEqual({
       code: 0,
       stdout: '{"change":"create","path":"/app/empty"}\n',
-      stderr: 'zkw: nothing was changed; to act, leave out --dry-run\n',
+      stderr:
+        'zkw: this was only a preview, so nothing was changed; to make the change, leave out --dry-run\n',
     });
     const all = ['import', source, address, '/app', '--overwrite', '--delete'];
     const planned = await zkw([...all, '--dry-run']);

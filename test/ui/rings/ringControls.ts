@@ -231,7 +231,7 @@ export const ringControls = (scene: () => Scene) =>
       await expect.poll(names).toEqual([...byShare].sort());
       await press('Enter');
       await expect.poll(names).toEqual([...byShare].sort().reverse());
-      await enter('table.servers th:has-text("Vs. fair") button');
+      await enter('table.servers th:has-text("× fair share") button');
       await expect.poll(names).toEqual(byShare);
       await enter('#columns');
       await write('#server-filter', 'ZONE-b');

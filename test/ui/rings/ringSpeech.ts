@@ -44,7 +44,9 @@ export const ringSpeech = (scene: () => Scene) =>
       await page.locator('[data-section="headroom"] > summary').click();
       await page.locator('#rate-requests').fill('240');
       await page.locator('#rate-capacity').fill('120');
-      await page.locator('.speech', { hasText: 'If server1 fails, server3 is at 118%' }).waitFor();
+      await page
+        .locator('.speech', { hasText: 'If server1 fails, server3 reaches 118%' })
+        .waitFor();
 
       const listSpoken = await recordSpeech(page);
       await page.locator('body').evaluate(SLOW_WORKER);
@@ -57,7 +59,7 @@ export const ringSpeech = (scene: () => Scene) =>
       };
 
       const press = (name: string) => page.getByRole('button', { name }).first().click();
-      const no = 'Enough? No, if your clients use this ring.';
+      const no = 'Enough? No, assuming that your clients use this ring.';
       const yes =
         'Enough? Yes, if your clients use this ring and no key is busier than your list shows.';
       const landing = `${KEY} would land on ${findOwners(SERVERS)[KEY]}. ${no}`;
@@ -75,7 +77,9 @@ export const ringSpeech = (scene: () => Scene) =>
       // Each of these digits alone would be a far smaller capacity.
       await page.locator('#rate-capacity').selectText();
       const typing = page.locator('#rate-capacity').pressSequentially('600', { delay: 1_500 });
-      expect(await hear(typing)).toMatch(/^Enough if your clients use this ring\. .* 24%\.$/);
+      expect(await hear(typing)).toMatch(
+        /^Enough if your clients use this ring\. .* 24% of its capacity\.$/,
+      );
 
       const joined = await hear(kazoo.create('/spoken/server4'));
       expect(joined?.replace(/ at [^.]*/, '')).toBe(

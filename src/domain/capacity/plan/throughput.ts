@@ -21,6 +21,6 @@ export function describeThroughput({ reads, writes, servers, isLowerBound }: Thr
         'Estimated with one server down: {0} reads/s.',
         formatNumber((reads * (servers - 1)) / servers),
       ),
-    isLowerBound && l10n.t('Limited by this machine; the servers may be faster.'),
+    isLowerBound && l10n.t('The test was limited by this machine, so the servers may be faster.'),
   );
 }

@@ -135,11 +135,13 @@ function heap(context: Context): LimitDefinition {
     limit: measured(current.maxHeapBytes) ?? assumed(DEFAULTS.heapBytes),
     note: sentences(
       l10n.t(
-        "Znodes, recent writes, and all clients' watches and connections on one server, times {0} for garbage collection.",
+        'This counts the znodes, recent writes, and all clients’ watches and connections on one server, times {0} for garbage collection.',
         HEAP_FACTOR,
       ),
       ...(writeBytes === undefined ? [l10n.t('The size of writes is assumed.')] : []),
-      ...(current.watches === undefined ? [l10n.t('Watches are unknown, and left out.')] : []),
+      ...(current.watches === undefined
+        ? [l10n.t('The number of watches is unknown, so they are left out.')]
+        : []),
       adviseAllowing(context, { envi: current.maxHeapBytes === undefined, mntr: !isReported }),
     ),
     remedy: () =>
@@ -192,7 +194,9 @@ const keeperMemory = (): LimitDefinition => ({
   use: ({ dataBytes }) => dataBytes,
   useBasis: 'measured',
   limit: undefined,
-  note: l10n.t('Data size only. ClickHouse Keeper needs more, so check its host.'),
+  note: l10n.t(
+    'This counts only the size of the data. ClickHouse Keeper needs more memory than that, so check its host.',
+  ),
   remedy: () => '',
 });
 
@@ -219,7 +223,10 @@ function adviseAllowing(
     });
   const words = Object.keys(isMissing).filter((word) => isMissing[word] && wouldHelp(word));
   return words.length > 0
-    ? sentences(l10n.t('Better numbers need more commands.'), describeAllowing(words.join()))
+    ? sentences(
+        l10n.t('For more exact numbers, the servers must allow more admin commands.'),
+        describeAllowing(words.join()),
+      )
     : '';
 }
 
@@ -231,7 +238,9 @@ const disk = (fileSystem: UsageHistory['fileSystem']): LimitDefinition => ({
   limit: measured(fileSystem?.bytes),
   note: fileSystem
     ? l10n.t('The fullest file system with a data folder: {0}.', displayName(fileSystem.name))
-    : l10n.t('Snapshots and logs. The disk size requires Prometheus with node_exporter.'),
+    : l10n.t(
+        'This counts snapshots and transaction logs. Reading the disk’s size requires Prometheus with node_exporter.',
+      ),
   ...SERVER_LIMITS.disk,
 });
 
@@ -248,7 +257,7 @@ function childList({ tree, observations }: Context): LimitDefinition {
     limit: buffer.isRaised ? undefined : assumed(buffer.bytes),
     note: tree
       ? l10n.t(
-          'The reply that lists {0}, against the jute.maxbuffer of Java clients.',
+          'This is the size of the reply that lists {0}. The limit is the jute.maxbuffer of Java clients.',
           displayName(path ?? '/', 100),
         )
       : l10n.t('The znodes were not scanned.'),
@@ -276,7 +285,7 @@ function connectionsPerAddress(context: Context): LimitDefinition {
     limit: room === Infinity ? 'none' : isKnown ? measured(room) : assumed(room),
     note: sentences(
       l10n.t(
-        'The address’s connections to all servers, against the sum of maxClientCnxns while one server is down.',
+        'This counts the address’s connections to all servers. The limit is the total maxClientCnxns with one server down.',
       ),
       adviseAllowing(context, { conf: !isKnown, cons: !isListed }),
     ),
@@ -295,7 +304,7 @@ const fileDescriptors = (context: Context): LimitDefinition => ({
   useBasis: isStandalone(context) ? 'measured' : 'estimated',
   limit: measured(context.current.maxFiles),
   note: sentences(
-    l10n.t("A server's open files if all clients connect to it."),
+    l10n.t('This counts a server’s open files if all clients connect to it.'),
     adviseAllowing(context, { mntr: context.current.maxFiles === undefined }),
   ),
   ...SERVER_LIMITS.fileDescriptors,
@@ -321,7 +330,7 @@ function syncTime(context: Context): LimitDefinition {
     limit: { value: seconds, basis: isKnown ? 'measured' : 'assumed' },
     note: sentences(
       l10n.t(
-        "A follower's time to copy and load a snapshot, against initLimit × tickTime. Assumes a 1 Gbit/s network and a 200 MB/s disk.",
+        'This is a follower’s time to copy and load a snapshot, assuming a 1 Gbit/s network and a 200 MB/s disk. The limit is initLimit × tickTime.',
       ),
       adviseAllowing(context, { conf: !isKnown }),
     ),
@@ -351,8 +360,8 @@ function throughput(context: Context): LimitDefinition {
     : l10n.t('Only a load test can measure this.');
   const peakText =
     peak.basis === 'measured'
-      ? l10n.t('The busiest five minutes in {0}.', period)
-      : l10n.t('A mean over two minutes at most. The real peak may be higher.');
+      ? l10n.t('The load is that of the busiest five minutes in {0}.', period)
+      : l10n.t('The load is a mean over two minutes at most. The real peak may be higher.');
 
   return {
     title: isAlone ? l10n.t('Throughput') : l10n.t('Throughput with one server down'),
@@ -364,7 +373,7 @@ function throughput(context: Context): LimitDefinition {
       peakText,
       testText,
       ...(test?.isLowerBound
-        ? [l10n.t('Limited by this machine; the servers may be faster.')]
+        ? [l10n.t('The test was limited by this machine, so the servers may be faster.')]
         : []),
     ),
     ...SERVER_LIMITS.throughput,

@@ -61,7 +61,7 @@ export function findWarmUp(
 
   const busiest = gains.indexOf(Math.max(...gains));
   const text = l10n.t(
-    'Right once Dubbo’s warm-up ends, at {0}. At {1}, {2} gets {3} of the calls instead of {4}.',
+    'These shares apply once Dubbo’s warm-up ends, at {0}. At {1}, {2} gets {3} of the calls instead of {4}.',
     formatTime(end, now),
     formatTime(now, now),
     displayName(members[busiest]?.address ?? '', 80),
@@ -70,7 +70,7 @@ export function findWarmUp(
   );
   return {
     members: members.map((member, i) => ({ ...member, shareNow: shares[i] ?? 0 })),
-    basis: { kind: 'hypothetical', text },
+    basis: { kind: 'hypothetical', text, conditions: [l10n.t('Dubbo’s warm-up has ended')] },
   };
 }
 

@@ -117,7 +117,7 @@ export async function readKafkaRing(path: ZPath, tree: ApplicationTree): Promise
     basis: {
       kind: 'hypothetical',
       text: l10n.t(
-        'Right if your producers use Java’s default partitioner. For librdkafka, choose its algorithm.',
+        'This assumes that your producers use Java’s default partitioner. For librdkafka, choose its algorithm.',
       ),
     },
     keyPrompt: l10n.t('Type a record key to see its partition and broker'),

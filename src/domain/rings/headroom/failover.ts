@@ -59,7 +59,7 @@ function findCure(program: string | undefined, kind: 'none' | 'unconfirmed'): st
       return kind === 'unconfirmed'
         ? l10n.t('Set a `timeout`, or a server that hangs is never ejected.')
         : l10n.t(
-            'Failover needs `auto_eject_hosts: true`, with a `timeout`. That suits only caches, since old values return with the server.',
+            'To turn failover on, set `auto_eject_hosts: true` and a `timeout`. Do this only for a cache: when a server comes back, clients read its stale values.',
           );
     default:
       return undefined;
@@ -77,7 +77,7 @@ export const listFailoverConditions = ({ kind, condition, hasCustomCheck }: Fail
   [
     kind === 'none' && l10n.t('all servers stay up'),
     condition !== undefined && l10n.t('this pool fails over'),
-    hasCustomCheck === true && l10n.t('all pass their health check'),
+    hasCustomCheck === true && l10n.t('all servers pass their health check'),
   ].filter((it) => it !== false);
 
 /** Says how a pool gets the failover that it lacks or may lack. Returns '' for any other. */

@@ -164,7 +164,11 @@ function toRing(target: Target, find: FindSection, budget: Budget): RingOrReason
   }
 
   const warnings = listWarnings(
-    placeholders[0] !== undefined && asAssumption(describeDefault(placeholders[0])),
+    placeholders[0] !== undefined &&
+      asAssumption(
+        describeDefault(placeholders[0]),
+        l10n.t('the placeholders keep their default values'),
+      ),
     find('config-center') && changesAtRunTime('config-center'),
   );
   return { preset: 'dubbo-consistent', options, servers, warnings };

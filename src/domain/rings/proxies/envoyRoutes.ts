@@ -112,6 +112,7 @@ export function describeKeys(
               l10n.t(
                 'Its route has no hash_policy, so Envoy picks its host at random. Add one to get this ring.',
               ),
+              l10n.t('you add a hash_policy'),
             )
           : l10n.t('A route to it has no hash_policy, so Envoy picks its host at random.')),
       all.includes('several') &&
@@ -119,6 +120,7 @@ export function describeKeys(
           l10n.t(
             'Envoy combines the hashes of several hash_policy entries, so a single key may land elsewhere.',
           ),
+          l10n.t('only one hash_policy applies'),
         ),
     ),
   };

@@ -25,5 +25,8 @@ export function describeClientAddresses(forms: readonly Ipv4Form[]): ClientAddre
   const text = l10n.t(
     'On an IPv6 socket, an IPv4 client is hashed as ::ffff: followed by its address.',
   );
-  return { options: {}, warning: asAssumption(text) };
+  return {
+    options: {},
+    warning: asAssumption(text, l10n.t('IPv4 clients connect to an IPv4 socket')),
+  };
 }

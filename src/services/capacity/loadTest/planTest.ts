@@ -120,7 +120,7 @@ function describeEnd({ steps, endedBy }: SteppedOutcome, writeGoalMs: number): s
         formatNumber(writeGoalMs),
       );
     case 'generatorLimit':
-      return l10n.t('Limited by this machine; the servers may be faster.');
+      return l10n.t('The test was limited by this machine, so the servers may be faster.');
     case 'logLimit':
       return l10n.t('The test reached its transaction log limit.');
     case 'timeLimit':

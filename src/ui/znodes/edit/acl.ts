@@ -252,7 +252,7 @@ function describeSkippedZnodes(scan: AclScan): string[] {
     const ellipsis = denied.length > examples.length ? '…' : '';
     lines.push(
       l10n.t(
-        '{0} more cannot be changed: {1}',
+        'Other znodes that cannot be changed ({0}): {1}',
         formatCount(denied.length),
         commaList(examples) + ellipsis,
       ),

@@ -88,7 +88,8 @@ it('says why a change is unsafe, and previews it without a writer', async () => 
   expect(await members('--remove 3')).toEqual({
     code: EXIT.failed,
     stdout: 'Refused. Nothing was changed.\nNo quorum.\n',
-    stderr: 'zkw: nothing was changed; resolve the problem above, then run this again\n',
+    stderr:
+      'zkw: this was only a preview, so nothing was changed; resolve the problem above, then run this again\n',
   });
   expect(prepare.mock.lastCall?.[1].writer).toBeUndefined();
   const { code, stdout } = await members('--remove 3 --manual --confirm prod --json');

@@ -64,8 +64,8 @@ const restart = (line = '') => zkwInProcess(`restart dev ${line}`.trim().split(/
 
 describe('a preview', () => {
   it.each([
-    ['safe', EXIT.ok, 'to act, add --apply\n'],
-    ['consent', EXIT.failed, 'to act, add --apply\n'],
+    ['safe', EXIT.ok, 'to make the change, add --apply\n'],
+    ['consent', EXIT.failed, 'to make the change, add --apply\n'],
     ['unsafe', EXIT.failed, 'resolve the problem above'],
     ['unknown', EXIT.inconclusive, 'resolve the problem above'],
     ['done', EXIT.inconclusive, 'there is nothing to do'],
@@ -104,7 +104,7 @@ it.each([
 });
 
 it.each([
-  ['--apply', 'to act, add --manual'],
+  ['--apply', 'to make the change, add --manual'],
   ['--apply --kubectl', '--kubectl needs a saved connection'],
   [RUN, 'Run the command for zk2 too? If so, add --on zk2 (see'],
 ])('does not act on `%s`', async (line, message) => {

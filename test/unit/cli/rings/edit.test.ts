@@ -40,7 +40,7 @@ it('prints what moves and a diff, and leaves the file alone', async () => {
   const { stdout, text, code } = await edit(haproxy(8), '--remove s1', []);
   expect([code, text]).toEqual([0, haproxy(8)]);
   expect(stdout).toMatch(
-    /^13\.9% of the hash space moves\. In early HAProxy 3, it is [\d.]+%\.\n\n--- /,
+    /^13\.9% of the hash space moves\. With early HAProxy 3, [\d.]+% of the hash space moves\.\n\n--- /,
   );
   expect(applyPatch(text, stdout)).toBe((await edit(text, '--remove s1')).text);
 });

@@ -16,8 +16,10 @@ describe('twelve servers in two zones', () => {
   it('survive a server, and say what a zone would do', async () => {
     const { verdict, lines, losses } = await ask(ring, 6_600);
     expect(verdict).toBe('enough');
-    expect(lines[0]).toContain('Yes. All servers stay within 70% if only one fails.');
-    expect(lines).toContain('If zone east fails, 10.0.0.2:80 is at 110%.');
+    expect(lines[0]).toContain(
+      'Yes. Each server stays within 70% of its capacity if only one fails.',
+    );
+    expect(lines).toContain('If zone east fails, 10.0.0.2:80 reaches 110% of its capacity.');
     expect(losses).toMatchObject([{ unit: 'zone', failed: 'east' }]);
   });
 
@@ -53,7 +55,9 @@ describe('servers that share a host', () => {
 
   it('are lost together', async () => {
     const pool = withTwin('balance roundrobin');
-    expect((await ask(pool, 1_800)).lines).toContain('If host 10.0.0.2 fails, s1 is at 90%.');
+    expect((await ask(pool, 1_800)).lines).toContain(
+      'If host 10.0.0.2 fails, s1 reaches 90% of its capacity.',
+    );
     expect((await ask(pool, 1_800)).verdict).toBe('enough');
     expect(await ask(pool, 1_800, undefined, '--survive=host')).toMatchObject({
       verdict: 'tight',
@@ -64,7 +68,7 @@ describe('servers that share a host', () => {
 
   it('have a range if sessions are sticky', async () => {
     expect((await ask(withTwin('balance roundrobin\n cookie S'), 600)).lines).toContain(
-      'If host 10.0.0.2 fails, the busiest is at 30% to 60%.',
+      'If host 10.0.0.2 fails, the busiest server reaches 30% to 60% of its capacity.',
     );
   });
 

@@ -33,7 +33,7 @@ describe('zkw ring place', () => {
 
     expect(open.stdout).toBe(usual.stdout);
     expect(differing.length).toBeGreaterThan(10);
-    expect(open.stderr).toContain(`${differing.length} of 40 keys have another server`);
+    expect(open.stderr).toContain(`${differing.length} of 40 keys go to another server`);
     expect(`${usual.stderr}${early.stderr}`).not.toContain('HAProxy 3');
   });
 
@@ -66,8 +66,10 @@ describe('the verdict', () => {
 
   it('names the ring that it depends on', async () => {
     const { lines } = await ask(POOL, 1_850);
-    expect(lines[0]).toContain('your HAProxy has the usual ring');
-    expect(lines.join()).toContain('On the ring of early HAProxy 3, the highest is');
+    expect(lines[0]).toContain('your HAProxy isn’t an early release');
+    expect(lines.join()).toContain(
+      'With an early HAProxy 3 release, the busiest server would reach',
+    );
   });
 
   it.each([2, 3, 4, 5, 6, 7, 8])(

@@ -38,7 +38,7 @@ describe('an unknown spread', () => {
       range: { low: 0.5, high: 1.5 },
       lines: [
         'Are these servers enough? Can’t tell. With cookie, each server’s real load is unknown.',
-        'However the requests spread, the busiest is at 50% to 150% after a failure.',
+        'Wherever the requests go, the busiest server reaches 50% to 150% of its capacity after a failure.',
       ],
     });
   });
@@ -95,7 +95,7 @@ describe('without keys', () => {
     const pool = `web:\n  listen: a:1\n  auto_eject_hosts: true\n  timeout: 400\n  servers:\n${servers}`;
     const { lines } = await ask(pool, 2_000);
     expect(lines[0]).toContain('if your keys spread evenly');
-    expect(lines.at(-1)).toContain('keys that end in sequential IDs');
+    expect(lines.at(-1)).toContain('keys such as user:1 and user:2 unevenly');
   });
 });
 

@@ -29,7 +29,7 @@ describe('a log’s minutes', () => {
     const { verdict, minute, lines } = await ask(nginx(4), 1_500, log);
     expect(verdict).toBe('overloaded');
     expect(minute).toEqual({ time: expect.stringContaining('00:07') as string, requests: 1_050 });
-    expect(lines[0]).toContain('No, if the stated assumption holds and the peak looks like');
+    expect(lines[0]).toMatch(/No, assuming that the peak looks like .*00:07, going by .*\.log\./);
   });
 
   it('label the figures that aren’t the whole log’s', async () => {

@@ -124,7 +124,11 @@ describe.each(['bulk', 'single'] as const)('a %s change', (kind) => {
 
 describe('a preview', () => {
   it.each<[CannedChange, string[] | undefined, RegExp]>([
-    [{}, undefined, /^nothing was changed; to act, leave out --dry-run\n$/],
+    [
+      {},
+      undefined,
+      /^this was only a preview, so nothing was changed; to make the change, leave out --dry-run\n$/,
+    ],
     [{}, ['--yes'], /with --yes\n$/],
     [{ consents: ['noUndo', 'hazard', 'lockout'] }, ['--force'], /with --force --no-undo\n$/],
     [{ count: 0 }, undefined, /nothing to do\n$/],

@@ -51,7 +51,7 @@ it.each([
   if (line.includes('FILE')) await exportFile();
   save({ readOnly: true });
   await expectUnchanged(`${line} --confirm dev`, 1, /dev is read-only/);
-  await expectUnchanged(`${line} --dry-run`, 0, /to act, leave out --dry-run$/);
+  await expectUnchanged(`${line} --dry-run`, 0, /to make the change, leave out --dry-run$/);
   save({ production: true });
   await expectUnchanged(line, 2, /add --confirm dev$/);
   expect(await zkw(`${line} --confirm dev`)).toMatchObject({ code: 0 });
@@ -125,7 +125,11 @@ describe('an import', () => {
 
   it('lists its writes in a preview, and counts them afterward', async () => {
     await exportFile();
-    const preview = await expectUnchanged('import FILE dev /app/c --dry-run --json', 0, /to act/);
+    const preview = await expectUnchanged(
+      'import FILE dev /app/c --dry-run --json',
+      0,
+      /to make the change/,
+    );
     expect(JSON.parse(preview.stdout)).toMatchObject({ change: 'create', path: '/app/c' });
     expect((await zkw('import FILE dev /app/c')).stderr).toMatch(
       /created 1, changed 0, deleted 0; change \w{8}/,

@@ -152,7 +152,7 @@ it.each([
     expect(JSON.parse(zkw.stdout)).toMatchObject({ headroom: { verdict: 'unknown' } });
     for (const text of [JSON.stringify(page.snapshot.state), zkw.stderr]) {
       expect(text).toContain(variable);
-      expect(text).not.toContain('Right if every request');
+      expect(text).not.toContain('This assumes that every request');
     }
   },
 );

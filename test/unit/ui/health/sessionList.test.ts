@@ -72,7 +72,7 @@ it('lists how far each server is behind, and which ones are not monitored', () =
   );
   expect(listMembers({ sample, window: undefined })).toMatchObject([
     { transaction: ['0x10000000a', ''], isMonitored: true },
-    { transaction: ['0x100000007', '3 behind'], isMonitored: true },
+    { transaction: ['0x100000007', '3 transactions behind'], isMonitored: true },
     { transaction: ['', ''], role: 'not queried', isMonitored: false },
   ]);
 });

@@ -48,9 +48,9 @@ export function judgeClaims(
   return {
     'one-ensemble': judge('one-ensemble', l10n.t('One ensemble'), judgeOneEnsemble),
     'all-present': judge('all-present', l10n.t('All members present'), judgeAllPresent),
-    'same-data': judge('same-data', l10n.t('Same data'), judgeSameData),
+    'same-data': judge('same-data', l10n.t('Servers are in sync'), judgeSameData),
     serving: judge('serving', l10n.t('Serving clients'), judgeServing),
-    commits: judge('commits', l10n.t('Committing'), judgeCommits),
+    commits: judge('commits', l10n.t('Writes succeed'), judgeCommits),
   };
 }
 

@@ -52,7 +52,7 @@ export const unproven = (evidence: string, nextStep: string): Judgment => ({
 
 /** An unknown result that the next few samples should settle. */
 export const unsettled = (
-  evidence = l10n.t('The servers have not been watched long enough.'),
+  evidence = l10n.t('The servers haven’t been monitored for long enough.'),
 ): Judgment => ({
   status: 'unknown',
   evidence,

@@ -54,7 +54,7 @@ function describeImbalance(underloaded: readonly MemberSample[], fullest: Member
   if (underloaded.length === 0) return l10n.t('Too many clients on {0}', nameServers([fullest]));
   return sumOf(underloaded, connectionsOf) === 0
     ? l10n.t('No clients on {0}', nameServers(underloaded))
-    : l10n.t('Few clients on {0}', nameServers(underloaded));
+    : l10n.t('Unbalanced clients: too few on {0}', nameServers(underloaded));
 }
 
 /** Pointing all clients at observers is a recommended design, and leaves the voters empty. */

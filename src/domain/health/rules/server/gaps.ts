@@ -85,7 +85,7 @@ export function sampleCountObstacle(
   count: number,
 ): GapReason | undefined {
   return recentSamples(observations).length < count
-    ? { reason: l10n.t('The servers have not been watched long enough.') }
+    ? { reason: l10n.t('The servers haven’t been monitored for long enough.') }
     : undefined;
 }
 
@@ -95,7 +95,7 @@ export function detailObstacle(
   name: 'conf' | 'clients',
 ): GapReason | undefined {
   const result = details?.[name];
-  if (!result) return { reason: l10n.t('The servers have not been watched long enough.') };
+  if (!result) return { reason: l10n.t('The servers haven’t been monitored for long enough.') };
   return result.kind === 'refused' ? refusalObstacle(result.refusal) : undefined;
 }
 

@@ -22,7 +22,7 @@ const tagOption = textOption(
   l10n.t('The "hash_tag:" setting: two characters; only the text between them is hashed.'),
 );
 const failover = l10n.t(
-  'Failover needs auto_eject_hosts: true and a timeout. That suits only caches, since old values return with the server.',
+  'Failover needs auto_eject_hosts: true and a timeout. Set them only for a cache: when a server comes back, clients read its stale values.',
 );
 /** twemproxy's weights are relative, so raising them all adds no points. */
 const tuning = { hashes: [{ line: 'hash: murmur', options: { hash: 'murmur' } }] };

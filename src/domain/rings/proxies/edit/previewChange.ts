@@ -101,7 +101,7 @@ export function warnOfChangeByHand(
   const { moved } = computeMovement(before, byHand);
   return moved > computeMovement(before, placement).moved + MIN_EXTRA_MOVEMENT
     ? l10n.t(
-        'This preview is for Edit File… or zkw ring edit, which keep the servers’ IDs, names and order. If you delete and append the lines by hand, {0} of the hash space moves.',
+        'This preview assumes that you edit the file from the ring page or with zkw ring edit, which keep the servers’ IDs, names and order. If you delete and append the lines by hand, {0} of the hash space moves.',
         sharePercent(moved),
       )
     : undefined;

@@ -66,7 +66,7 @@ describe('clients-unbalanced', () => {
     [[33, 13, 0], 'No clients on server 3'],
     [[25, 0, 0], 'No clients on servers 2, 3'],
     [[0, 9, 12], 'No clients on server 1'],
-    [[1, 46, 44], 'Few clients on server 1'],
+    [[1, 46, 44], 'Unbalanced clients: too few on server 1'],
     [[0, 296, 305], 'No clients on server 1'],
     [[60, 180, 60], 'Too many clients on server 2'],
   ])('reports %j as information', (counts, title) => {

@@ -145,7 +145,7 @@ describe('the decision', () => {
       'has no znode count yet',
       server(1, { znodesAtZxid: undefined }),
       'unknown',
-      [containing('not been watched long enough. Check again')],
+      [containing('been monitored for long enough. Check again')],
       true,
     ],
   ])('refuses a rolling restart if server 1 %s', (...[, first, kind, reasons, isWaiting]) => {

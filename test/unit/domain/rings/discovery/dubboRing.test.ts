@@ -127,7 +127,9 @@ describe('the ring of Dubbo providers', () => {
     const total = 100 + weight;
     expect(ring.members.map(({ shareNow }) => shareNow)).toEqual([weight / total, 100 / total]);
     expect(ring).toMatchObject({ changesWithTime: true, basis: { kind: 'hypothetical' } });
-    expect(ring.basis?.text).toMatch(/^Right once Dubbo’s warm-up ends, .* p1:1 gets \d+/);
+    expect(ring.basis?.text).toMatch(
+      /^These shares apply once Dubbo’s warm-up ends, .* p1:1 gets \d+/,
+    );
   });
 
   it.each([

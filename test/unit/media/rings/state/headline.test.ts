@@ -12,7 +12,7 @@ it('keeps a hypothetical ring’s second line short, so that a live page doesn�
   const distribution = computeDistribution(snapshot, undefined);
   expect(writeHeadline(snapshot, pickHighlight('load', snapshot, distribution, undefined))).toEqual(
     [
-      'A hypothetical ring',
+      'An example ring: your clients’ algorithm is unknown',
       expect.stringMatching(/^10\.0\.0\.\d gets \d+% of the hash space\.$/),
       '[[Load your keys]] to see how they spread.',
     ],

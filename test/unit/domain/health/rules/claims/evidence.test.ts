@@ -41,7 +41,7 @@ const leaderless: Script = (id) => ({ member: electing(`s${id}`) });
 const counting = (followers: number): Change => ({ values: { synced_followers: followers } });
 const ALONE = { members: listOf(), asked: [1] };
 
-const TOO_SOON = 'pending: The servers have not been watched long enough.';
+const TOO_SOON = 'pending: The servers haven’t been monitored for long enough.';
 const NO_LEADER = 'violated: No server that responds has a leader.';
 const USE_ADDRESSES = "List only each server's own address in the connect string.";
 const NO_LIST =
@@ -251,7 +251,7 @@ describe('"All members present"', () => {
   ]);
 });
 
-describe('"Same data"', () => {
+describe('"Servers are in sync"', () => {
   const same = 'confirmed: Zxids and znode counts agree. Contents were not compared.';
   const differs = 'violated: The data on server 2 differs from server 1.';
   const stale = 'violated: Server 2 is behind, and serves old data.';
@@ -294,7 +294,7 @@ describe('"Same data"', () => {
     [
       'one count of digest mismatches, from a server that has just returned',
       (id, at) => id === 2 && (at < 4 ? down(2) : digests(20)),
-      'pending: The servers have not been watched long enough.',
+      'pending: The servers haven’t been monitored for long enough.',
     ],
     [
       'a rising count of digest mismatches',
@@ -497,7 +497,7 @@ describe('"Serving clients"', () => {
   ]);
 });
 
-describe('"Committing"', () => {
+describe('"Writes succeed"', () => {
   const committed = (second: number) =>
     `confirmed: A transaction was committed at ${formatTime(1_000 * second, 0)}.`;
   const stalled = 'violated: Nothing is being committed.';

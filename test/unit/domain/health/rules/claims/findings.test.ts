@@ -117,7 +117,7 @@ describe('the finding about missing members', () => {
       only(2, outside(2)),
       { members: 5 },
       {
-        evidence: 's2 is running, but not in the quorum. 1 more can fail.',
+        evidence: 's2 is running, but not in the quorum. The quorum survives 1 more failure.',
         steps: starting('Read the log of server 2.', 'Compare the servers’'),
       },
     ],
@@ -271,7 +271,7 @@ it('reports each unknown claim as an essential gap', () => {
   ]);
   const gap = {
     isEssential: true,
-    reason: 'The servers have not been watched long enough. Check again in a few seconds.',
+    reason: 'The servers haven’t been monitored for long enough. Check again in a few seconds.',
   };
   expect(notChecked.filter(({ isClaim }) => isClaim)).toMatchObject(claims.map(() => gap));
 });
