@@ -19,7 +19,8 @@ it.each<[string, RegExp, string[]]>([
   [
     'send a write',
     /\b(?:writer|client)\s*\.(?:create|delete)\(|\.(?:setData|setAcl|setQuota|transaction)\(/,
-    [],
+    // It plays the user's own program, and reaches only a drill's sandbox.
+    ['ui/operations/drill/sampleProgram.ts'],
   ],
   [
     'apply a plan',

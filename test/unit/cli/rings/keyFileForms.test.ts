@@ -94,6 +94,13 @@ describe('a database’s counts, where no single key overloads a server', () => 
     expect(await judge('top.txt', top)).toMatchObject({ code: 3 });
   });
 
+  it.each([
+    [each((key, count) => `  key = ${key}\n hits = ${count}\n`, rows), 'more than a key'],
+    [FORMS.JSON, 'It is JSON'],
+  ])('refuses records whose fields have names', async (text, cause) => {
+    expect(await judge('records.txt', text)).toMatchObject(refused(cause));
+  });
+
   it('refuses keys in single quotes', async () => {
     const quoted = lines(
       "'key','count'",
