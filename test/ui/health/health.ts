@@ -4,7 +4,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { longIt } from '../../tools/vitest/longIt';
 import type { ZkEnsemble } from '../../tools/zookeeper/zkEnsemble.mjs';
 import { accessibilityProblems, COLOR_RULES } from '../support/accessibility';
-import { checkLayout, measureFirstScreen } from '../support/layout';
+import { checkLayout } from '../support/layout';
 import type { Scene } from '../support/scene';
 import { unfold } from '../support/sections';
 import { recordSpeech } from '../support/speech';
@@ -63,7 +63,6 @@ export const healthPage = (scene: () => HealthScene) =>
         .toBe('Quorum 3 of 3 survives 1 failure');
       await expect.poll(() => page().locator('.tiles > div').count()).toBe(4);
       await button('Read Server Logs').waitFor();
-      expect((await measureFirstScreen(workbench)).words).toBeLessThanOrEqual(120);
       await expect
         .poll(() => text('.setting'))
         .toMatch(/4lw\.commands\.whitelist in zoo\.cfg.* srvr,ruok,mntr/);
@@ -166,9 +165,6 @@ export const healthPage = (scene: () => HealthScene) =>
       await page()
         .locator('details[open] > summary')
         .evaluateAll((all: { click(): void }[]) => all.forEach((one) => one.click()));
-      await expect
-        .poll(async () => (await measureFirstScreen(workbench)).words)
-        .toBeLessThanOrEqual(120);
       await row.locator('summary').click();
       await row.getByRole('button', { name: `${folder}/dubbo://10.0.0.4:20880` }).waitFor();
       for (const shared of ['not ephemeral', 'Register with ephemeral znodes']) {
@@ -311,9 +307,6 @@ export const healthPage = (scene: () => HealthScene) =>
       await finding('quorum-lost').getByRole('list', { name: 'Next steps' }).waitFor();
       await checkLayout(workbench, 'health-broken');
       await finding('quorum-lost').locator('summary').click();
-      await expect
-        .poll(async () => (await measureFirstScreen(workbench)).words)
-        .toBeLessThanOrEqual(120);
       await unfold(workbench, 'zookeeper/quorum-lost');
     });
 

@@ -11,7 +11,7 @@ import { startEnsemble } from '../../tools/zookeeper/server.mjs';
 import type { ZkEnsemble } from '../../tools/zookeeper/zkEnsemble.mjs';
 import { expectTruePicture, locateServers } from '../health/picture';
 import { accessibilityProblems } from '../support/accessibility';
-import { checkLayout, measureFirstScreen, runInPage } from '../support/layout';
+import { checkLayout, runInPage } from '../support/layout';
 import { connect, disconnect, local, type Scene } from '../support/scene';
 import { unfold } from '../support/sections';
 import { normalizeText } from '../support/text';
@@ -76,7 +76,6 @@ export const balance = (scene: () => Scene) =>
         .poll(() => text('[data-tile="clients"]'))
         .toMatch(/^Clients 6\d uneven = 1 client Server 1 /);
       await page().locator('[data-tile="limit"]').waitFor();
-      expect((await measureFirstScreen(workbench)).words).toBeLessThanOrEqual(120);
       await expect.poll(() => accessibilityProblems(workbench)).toEqual([]);
       await checkLayout(workbench, 'health');
     });

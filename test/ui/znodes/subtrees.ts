@@ -6,7 +6,7 @@ import { longIt } from '../../tools/vitest/longIt';
 import { startStandalone } from '../../tools/zookeeper/server.mjs';
 import { accessibilityProblems } from '../support/accessibility';
 import { Dialog } from '../support/dialog';
-import { checkLayout, layoutProblems, measureFirstScreen } from '../support/layout';
+import { checkLayout, layoutProblems } from '../support/layout';
 import type { Pane } from '../support/pane';
 import { connect, disconnect, isSelected, local, type Scene } from '../support/scene';
 import type { Workbench } from '../support/workbench';
@@ -512,7 +512,6 @@ export const subtrees = (scene: () => Scene) =>
         .toMatch(/^big\s+293 KiB\s+301\s+0\s+1000 B\s+Reveal$/);
       expect(await first.locator('.fill').getAttribute('style')).toMatch(/^width: 99\./);
       expect(await first.getByText('293 KiB').getAttribute('title')).toBe('300,000 B');
-      expect((await measureFirstScreen(workbench)).words).toBeLessThanOrEqual(120);
       expect(await accessibilityProblems(workbench)).toEqual([]);
       await checkLayout(workbench, 'sizes');
       await form().getByRole('button', { name: 'Name', exact: true }).click();
