@@ -120,7 +120,7 @@ export const balance = (scene: () => Scene) =>
       await expect.poll(() => workbench.quickInput.value()).toBe('ssh {host} sudo');
       await workbench.quickInput.fill(ss.prefix);
       await workbench.quickInput.accept();
-      await workbench.modal.getByText('Server 1: 0 → about 21').waitFor();
+      await workbench.modal.getByText('Server 1: 0 → 16 to 26').waitFor();
       const scrollDown = `() => {
         document.body.style.paddingBottom = '100vh';
         scrollTo(0, 400);
