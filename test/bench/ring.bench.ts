@@ -91,7 +91,7 @@ it('takes input while it searches for the number of servers to add', async () =>
     during.push(await page.evaluate<number>(TYPE));
   }
 
-  expect(await answer.textContent()).toContain('to keep each');
+  expect(await answer.textContent()).toContain('Preview Fix');
   // A search that blocked the page would let one keystroke through, at its end.
   expect(during.length).toBeGreaterThan(1);
   const { theirs } = await inTurns(15, { theirs: () => page.evaluate<number>(TYPE) });

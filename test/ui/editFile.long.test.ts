@@ -97,20 +97,20 @@ describe('Edit File…', { tags: 'ring', timeout: 600_000 }, () => {
     const count = Number(/Add about (\d+)/.exec((await advice.textContent()) ?? '')?.[1]);
 
     await click(/^Preview Failure/);
-    await page().getByText('brings the remedy back').waitFor();
+    await page().getByText('shows the fix again').waitFor();
     expect(await page().locator('#edit-file').count()).toBe(0);
     await click('Reset');
 
     await advice.waitFor();
     await click(/^Preview Fix/);
-    await headline(/^Preview.*Enough\? Yes/);
+    await headline(/^Preview.*enough\? Yes/);
     expect(await accessibilityProblems(workbench)).toEqual([]);
     await workbench.screenshot('edit-file-preview');
-    await click('Edit File…');
+    await page().locator('#edit-file').click();
     const all = addresses.slice(0, old.length + count);
     await answer('1/2', all.slice(old.length).join(', '));
     await answer('2/2');
-    await headline(/^Unsaved edit: \d+% of the hash space would move\..*Enough\? Yes/);
+    await headline(/^Unsaved edit \d+% of the hash space would move\..*enough\? Yes/);
     await workbench.editor('haproxy.cfg').waitFor();
     expect(await page().locator('.chips').count()).toBe(0);
     expect(await read('haproxy.cfg')).toBe(text);
@@ -130,7 +130,7 @@ describe('Edit File…', { tags: 'ring', timeout: 600_000 }, () => {
     await click(/^Remove 10\.0\.0\.1/);
     await click(/^Remove 10\.0\.0\.4/);
     await headline('without 10.0.0.4');
-    await click('Edit File…');
+    await page().locator('#edit-file').click();
     const dialog = await Dialog.find(workbench.page);
     expect(await dialog.text()).toMatch(/\d+% of the keys become unreachable/);
     await dialog.press('Edit File');

@@ -1,7 +1,6 @@
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
 import type { HeadroomQuestion } from '../../../src/domain/rings/headroom/question';
-import type { RingHeadroom, UnknownHeadroom } from '../../../src/domain/rings/headroom/verdict';
 import type { BalanceFix } from '../../../src/domain/rings/placement/balanceFix';
 import type { Strategy } from '../../../src/domain/rings/placement/strategies';
 import type { WhatIf } from '../../../src/domain/rings/placement/whatIf';
@@ -15,7 +14,7 @@ import type {
 } from '../../../src/protocol/ring';
 import type { Distribution, ServerShare } from './distribution';
 import type { RingHighlight } from './highlight';
-import type { KeySummary, RowPage, RowQuery } from './keySummary';
+import type { HeadroomResult, KeySummary, RowPage, RowQuery } from './keySummary';
 import { withoutPlacementChanges } from './whatIfChanges';
 
 /** The extension host owns the ring: components render its snapshot and post changes back to it. */
@@ -55,7 +54,7 @@ export interface RingPageState {
   /** See `WorkerClient.assessHeadroom`. */
   readonly assessHeadroom: (
     question: HeadroomQuestion,
-    onAnswer: (answer: RingHeadroom | UnknownHeadroom) => void,
+    onAnswer: (answer: HeadroomResult) => void,
   ) => () => void;
   readonly requestFix: () => void;
   readonly requestRows: (query: RowQuery) => void;

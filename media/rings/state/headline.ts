@@ -139,7 +139,7 @@ export function describeRealChange({ change }: RingSnapshot): string {
 }
 
 function nameChange(snapshot: RingSnapshot, distribution: Distribution): string {
-  if (showsOnlyEdit(snapshot)) return l10n.t('Unsaved edit:');
+  if (showsOnlyEdit(snapshot)) return l10n.t('Unsaved edit');
 
   const texts = createChips(snapshot.settings.whatIf, snapshot).map(({ text }) => text);
   if (snapshot.isUnsaved) texts.unshift(l10n.t('the unsaved edit'));

@@ -1,5 +1,6 @@
 /** The types of the worker's results for the loaded keys, which the page's other parts show. */
 
+import type { RingHeadroom, UnknownHeadroom } from '../../../src/domain/rings/headroom/verdict';
 import type { KeysRead } from '../../../src/domain/rings/keys/keysRead';
 import type { OwnerCheck } from '../../../src/domain/rings/keys/logCheck';
 import type { FullestPartition } from '../../../src/domain/rings/placement/partitions';
@@ -60,10 +61,14 @@ export interface DrawnKey extends Pick<KeyRow, 'index' | 'text' | 'owner'> {
 
 /** The distribution of all keys. Counts and loads are indexed like the snapshot's `servers`. */
 export interface KeySummary {
+  /** Changes with the keys and the servers, but not with `minute`. */
+  readonly revision?: number;
+  /** The minute of the log that the figures are limited to. */
+  readonly minute?: string | undefined;
   /** The number of distinct keys. `requests` counts their repeats too. */
   readonly total: number;
   readonly requests: number;
-  /** The keys as the placement tells them apart. Undefined if it refuses some of them. */
+  /** All keys, as the placement tells them apart. Undefined if it refuses some of them. */
   readonly read?: KeysRead | undefined;
   /** The keys that overload a server, with the what-if applied. `sample` is one such key in full. */
   readonly hotKeys: readonly (HotKey & { readonly key: string; readonly sample: string })[];
@@ -101,3 +106,10 @@ export interface KeySummary {
   /** All keys, or a sample that depends only on the list. */
   readonly drawn: readonly DrawnKey[];
 }
+
+/** A verdict, with the hot keys of its worst minute if it has one. */
+export interface PageHeadroom extends RingHeadroom {
+  readonly minuteHotKeys?: KeySummary['hotKeys'] | undefined;
+}
+
+export type HeadroomResult = PageHeadroom | UnknownHeadroom;

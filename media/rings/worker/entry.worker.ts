@@ -55,7 +55,8 @@ thread.onmessage = ({ data }) => {
     case 'keys':
       return placer.setKeys(data.list);
     case 'minute':
-      return placer.showMinute(data.name);
+      generation++;
+      return thread.postMessage({ type: 'minuteSummary', summary: placer.showMinute(data.name) });
     case 'place':
       generation++;
       thread.postMessage({ type: 'summary', summary: placer.place(data) });

@@ -1,11 +1,10 @@
 import { code } from 'worker:./entry.worker.ts';
 import type { HeadroomQuestion } from '../../../src/domain/rings/headroom/question';
-import type { RingHeadroom, UnknownHeadroom } from '../../../src/domain/rings/headroom/verdict';
 import type { BalanceFix } from '../../../src/domain/rings/placement/balanceFix';
 import type { Strategy } from '../../../src/domain/rings/placement/strategies';
 import type { RingKeyList } from '../../../src/protocol/ring';
 import { withLanguage } from '../../shared/language';
-import type { KeySummary, RowPage, RowQuery } from '../state/keySummary';
+import type { HeadroomResult, KeySummary, RowPage, RowQuery } from '../state/keySummary';
 import type { FromPlacer, PlaceInput, ToPlacer } from './keyPlacer';
 
 /** Client for the key placement worker. Only the result of the latest request is delivered. */
@@ -15,7 +14,7 @@ export class WorkerClient {
   private isBusy = false;
   private searches = 0;
   private search:
-    | { readonly id: number; readonly onAnswer: (answer: RingHeadroom | UnknownHeadroom) => void }
+    | { readonly id: number; readonly onAnswer: (answer: HeadroomResult) => void }
     | undefined;
   /**
    * The next request. Only the latest is kept, so rapid membership changes don't build a backlog.
@@ -52,7 +51,6 @@ export class WorkerClient {
 
   /** See `KeyPlacer.showMinute`. */
   showMinute(name: string | undefined): void {
-    this.last = '';
     this.post({ type: 'minute', name });
   }
 
@@ -78,7 +76,7 @@ export class WorkerClient {
   /** Asks whether the last placement's servers are enough. Returns a function that cancels that. */
   assessHeadroom(
     question: HeadroomQuestion,
-    onAnswer: (answer: RingHeadroom | UnknownHeadroom) => void,
+    onAnswer: (answer: HeadroomResult) => void,
   ): () => void {
     const id = ++this.searches;
     this.search = { id, onAnswer };
@@ -110,6 +108,10 @@ export class WorkerClient {
         this.isBusy = false;
         if (this.pending) return this.startPlacing(this.pending);
         return this.handlers.summary(message.summary);
+      case 'minuteSummary':
+        // Otherwise, it is for outdated servers or keys, and the next summary has the same minute.
+        if (!this.isBusy) this.handlers.summary(message.summary);
+        return;
       case 'fix':
         return this.handlers.fix(message.fix);
       case 'comparison':

@@ -1,4 +1,4 @@
-/** *Edit File…* turns a ring's preview into one unsaved edit of the proxy's file. */
+/** Turns a ring's preview into one unsaved edit of the proxy's file. */
 
 import { posix } from 'node:path';
 import * as vscode from 'vscode';

@@ -16,7 +16,7 @@ import type { NearbyFiles } from '../../services/rings/nginxContext';
 import type { RingFolder } from './folder';
 import type { MembershipState } from './memberWatcher';
 
-/** Whether the page offers *Edit File…*. */
+/** Whether the page offers to write its preview to the pool's file. */
 export function canEditFile(settings: RingSettings, membership: MembershipState): boolean {
   const { editLimits, message, next, program } = membership;
   const pool = next ?? program;

@@ -59,9 +59,9 @@ export const ringSpeech = (scene: () => Scene) =>
       };
 
       const press = (name: string) => page.getByRole('button', { name }).first().click();
-      const no = 'Enough? No, assuming that your clients use this ring.';
+      const no = 'Are these servers enough? No, assuming that your clients use this ring.';
       const yes =
-        'Enough? Yes, if your clients use this ring and no key is busier than your list shows.';
+        'Are these servers enough? Yes, if your clients use this ring and no key is busier than your list shows.';
       const landing = `${KEY} would land on ${findOwners(SERVERS)[KEY]}. ${no}`;
       expect(await hear(page.locator('#key').fill(KEY))).toBe(landing);
 
@@ -82,8 +82,9 @@ export const ringSpeech = (scene: () => Scene) =>
       );
 
       const joined = await hear(kazoo.create('/spoken/server4'));
+      // At this capacity, one server could take everything, so the keys no longer matter.
       expect(joined?.replace(/ at [^.]*/, '')).toBe(
-        `server4 joined. ${describeMoves([...SERVERS, 'server4'], 'moved')} ${yes}`,
+        `server4 joined. ${describeMoves([...SERVERS, 'server4'], 'moved')} Are these servers enough? Yes, if your clients use this ring.`,
       );
       expect(await listSpoken()).toHaveLength(count);
     });

@@ -1,35 +1,9 @@
 /** The page gives the answer of `zkw` for a doubt, a log's minutes and HAProxy's two rings. */
 
-import { writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import {
-  ask,
-  CAPACITY,
-  CONSISTENT_URI,
-  haproxy,
-  nginx,
-  nginxLine,
-  times,
-  writeFile,
-} from '../../cli/rings/askHeadroom';
+import { ask, CONSISTENT_URI, haproxy, nginx, nginxLine, times } from '../../cli/rings/askHeadroom';
 import { place } from '../../domain/rings/placement/place';
-import { openRingFile } from './ringPage';
-
-async function openPool(pool: string, requests: number, log?: readonly string[]) {
-  const folder = dirname(writeFile('pool.conf', pool));
-  const ring = {
-    members: { file: 'pool.conf', pool: 'web' },
-    rates: { requests, capacity: CAPACITY },
-    ...(log && { keys: { file: 'access.log' } }),
-  };
-  writeFileSync(join(folder, 'access.log'), log?.join('') ?? '');
-  writeFileSync(join(folder, 'pool.zkring.json'), JSON.stringify(ring));
-  const page = await openRingFile(join(folder, 'pool.zkring.json'));
-  // A log is read again once the pool's file says what is hashed.
-  if (log) await expect.poll(async () => (await page.show(0)).keyList.total).toBeGreaterThan(0);
-  return page;
-}
+import { openPool } from './ringPage';
 
 describe.each([
   ['sticky sessions', haproxy(4, 'balance roundrobin\n cookie S insert')],

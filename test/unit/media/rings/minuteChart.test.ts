@@ -1,0 +1,119 @@
+/** The chart of a log's minutes shows the figures of `zkw`, and choosing a minute leaves the verdict alone. */
+
+import { describe, expect, it } from 'vitest';
+import { buildTimeline, listTicks } from '../../../../media/rings/state/minuteColumns';
+import { MinuteTally } from '../../../../src/domain/rings/keys/minuteTally';
+import {
+  ask,
+  askShares,
+  clockAt,
+  findHighest,
+  nginx,
+  nginxLine,
+  times,
+} from '../../cli/rings/askHeadroom';
+import { openPool } from './ringPage';
+
+/** Returns each minute's lines. The minutes differ in size, and one of them has a hot key. */
+const makeMinutes = (count: number, hot: number): string[][] =>
+  times(count, (minute) =>
+    times(minute === hot ? 600 : 200 + ((minute * 37) % 160), (i) =>
+      nginxLine(minute === hot && i % 3 === 0 ? '/sale' : `/v/${minute}/${i}`, minute),
+    ),
+  );
+
+async function drawChart(pool: string, requests: number, log: readonly string[]) {
+  const page = await (await openPool(pool, requests, log)).show(0);
+  const { verdict, keyList } = page;
+  if (!verdict || !keyList.minutes) throw new Error('The page has no chart.');
+  return { ...page, verdict, ...buildTimeline(verdict.loads, keyList.minutes) };
+}
+
+describe.each([
+  { servers: 3, minutes: 10, requests: 10, judged: 10 },
+  { servers: 12, minutes: 10, requests: 6, judged: 10 },
+  // Above the log's own peak, only the unusual minute is judged at the chart's scale.
+  { servers: 4, minutes: 10, requests: 1_800, judged: 1 },
+  // A long log keeps the keys of only some minutes.
+  { servers: 4, minutes: 120, requests: 10, judged: 12 },
+])('with $servers servers, $minutes minutes and $requests requests/s', (given) => {
+  it('has the figures of zkw in each column', async () => {
+    const pool = nginx(given.servers);
+    const minutes = makeMinutes(given.minutes, 7);
+    const log = minutes.flat();
+    const { columns, names } = await drawChart(pool, given.requests, log);
+    expect(names).toEqual(times(given.minutes, (minute) => `2027-01-05 ${clockAt(minute)}`));
+    expect(columns.filter(({ kind }) => kind === 'judged').length).toBeGreaterThanOrEqual(
+      given.judged,
+    );
+
+    // In one minute, the whole log has no worse minute to be judged by.
+    const whole = log.map((line) => line.replace(/2027:\d\d:\d\d/, '2027:00:00'));
+    const usual = await ask(pool, given.requests, whole);
+    for (const { kind, minute = '', requests, allUp, worst } of columns) {
+      const lines = kind === 'wholeLog' ? undefined : minutes[names.indexOf(minute)];
+      const scale = (lines?.length ?? 600) / 600;
+      expect(requests, minute).toBeCloseTo(given.requests * scale, 9);
+
+      const answer = kind === 'judged' ? await ask(pool, requests, lines) : usual;
+      const factor = kind === 'estimated' ? scale : 1;
+      expect(allUp, minute).toBeCloseTo(factor * (answer.busiest?.utilization ?? NaN), 9);
+      expect(worst, minute).toBeCloseTo(factor * findHighest(answer), 9);
+    }
+
+    const tallest = Math.max(...columns.map(({ worst }) => worst));
+    expect(tallest).toBeCloseTo(findHighest(await ask(pool, given.requests, log)), 9);
+  });
+});
+
+it('names the hot keys of the minute that decides, as zkw does', async () => {
+  const log = makeMinutes(10, 7).flat();
+  const { verdict } = await drawChart(nginx(4), 1_800, log);
+  const hot = verdict.minuteHotKeys?.map(({ key, share }) => ({ key, share }));
+  expect(hot).toEqual([{ key: '/sale', share: expect.closeTo(1 / 3, 9) as number }]);
+  expect(await askShares(nginx(4), 1_800, log)).toMatchObject({ hotKeys: hot });
+});
+
+it('shows a minute with the shares of its column, and keeps the verdict’s inputs', async () => {
+  const { placer, summary, columns } = await drawChart(nginx(4), 10, makeMinutes(10, 7).flat());
+  for (const { minute, requests, allUp } of columns.toReversed()) {
+    const shown = placer.showMinute(minute);
+    expect([shown.minute, shown.revision]).toEqual([minute, summary.revision]);
+    expect((Math.max(...shown.loads) * requests) / 1_000).toBeCloseTo(allUp, 9);
+  }
+});
+
+it('puts the joined logs of two proxies in time order', async () => {
+  const minutes = makeMinutes(6, 4);
+  const { names } = await drawChart(
+    nginx(4),
+    10,
+    [...minutes.slice(3), ...minutes.slice(0, 4)].flat(),
+  );
+  expect(names).toEqual(times(6, (minute) => `2027-01-05 ${clockAt(minute)}`));
+});
+
+const nameMinutes = (count: number): string[] =>
+  times(count, (i) =>
+    new Date(Date.UTC(2027, 0, 5, 9, 57 + i)).toISOString().slice(0, 16).replace('T', ' '),
+  );
+
+it('lists every minute of a week, even for 300 servers', () => {
+  const names = nameMinutes(10_080);
+  const tally = new MinuteTally(times(300, () => 1));
+  for (const name of names) tally.addKeyless(name, 2);
+  expect(tally.finish()?.totals).toEqual(names.map((name) => ({ name, requests: 2 })));
+});
+
+it.each([
+  [10, ['09:58', '10:00', '10:02', '10:04', '10:06']],
+  [1_440, ['12:00', '18:00', '01-06', '06:00']],
+  [10_080, ['01-06', '01-07', '01-08', '01-09', '01-10', '01-11', '01-12']],
+])('labels %d minutes at round times', (count, labels) => {
+  expect(listTicks(nameMinutes(count), 6).map(({ text }) => text)).toEqual(labels);
+});
+
+it('labels a spreadsheet’s times as they were written', () => {
+  const names = ['1/5/27 9:59 AM', '1/5/27 10:00 AM'];
+  expect(listTicks(names, 6).map(({ text }) => text)).toEqual(names);
+});
