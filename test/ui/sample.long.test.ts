@@ -266,11 +266,13 @@ describe('the window of npm start', { tags: 'sample', timeout: 1_200_000 }, () =
     await workbench.run(`ZooKeeper: ${named('run')}…`);
     await workbench.quickInput.title('Plan Capacity (1/4)');
     await workbench.quickInput.escape();
-    await workbench.contextMenu(workbench.row(named('Right-click')), named('choose'));
+    await workbench.openFile('README.md');
+    await workbench.webview().getByRole('link', { name: 'Watch clients even out' }).click();
     await workbench
       .webview()
-      .getByRole('button', { name: named('Then click') })
+      .getByRole('button', { name: named('Click') })
       .waitFor();
+    await workbench.tab('sample-clients.txt').waitFor({ state: 'detached' });
     await workbench.closeEditors();
   });
 
@@ -322,9 +324,7 @@ describe('the window of npm start', { tags: 'sample', timeout: 1_200_000 }, () =
     const answer = workbench.webview().locator('.headroom[aria-busy="false"]');
     await expect
       .poll(() => answer.innerText())
-      .toMatch(
-        /add about 2 more.*Or keep your settings, and add about 3 more.*is at 84%.*reaches 10\d%/s,
-      );
+      .toMatch(/Servers to add\s+About 2\s+About 3.* 84%.* 10\d%/s);
     await workbench.screenshot('sample-headroom');
     await workbench.closeEditors();
   });

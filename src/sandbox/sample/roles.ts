@@ -31,13 +31,12 @@ async function add(
 }
 
 /**
- * These addresses make an instructive ring: one provider has too much, one has too little, and
- * Dubbo's consistent hashing ignores the higher weight of the last. They stay, so that the ring's
- * answer doesn't change while the user follows its lesson.
+ * These addresses make an instructive ring: one provider has too much, and one has too little.
+ * They stay, so that the ring's answer doesn't change while the user follows its lesson.
  */
 const providers = [35, 36, 37, 38, 39, 40].map((last): SimulatedApplication => {
   const host = `10.0.0.${String(last)}`;
-  const name = providerName({ host, weight: last === 40 ? 200 : 100 });
+  const name = providerName({ host, weight: 100 });
   return {
     group: 'dubbo',
     isPermanent: true,
