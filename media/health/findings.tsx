@@ -53,6 +53,8 @@ function Row({ group, hasLead }: { readonly group: Group; readonly hasLead: bool
   const { rule, severity, title, evidence, chart, operation } = first;
   const { shownCharts, openSection, status } = useHealth();
 
+  // Nobody can repair the sample's Solr, and its steps would hide the findings that can be tried.
+  const isStaged = status.isSample === true && first.system === 'solr';
   const hasOneEvidence = group.every((finding) => finding.evidence === evidence);
   const hasOneCause = group.every((finding) => finding.cause === first.cause);
   const cause = hasOneCause ? (first.cause ?? '') : '';
@@ -77,7 +79,7 @@ function Row({ group, hasLead }: { readonly group: Group; readonly hasLead: bool
       title={title}
       detail={sentences(describeAffected(title, addresses, status.members), lead)}
       count={group.length}
-      startsOpen={first === status.findings[0] && severity !== 'info'}
+      startsOpen={first === status.findings[0] && severity !== 'info' && !isStaged}
       action={<NextStep {...first} />}
     >
       <p>{sentences(cause.slice(lead.length), hasOneEvidence && evidence)}</p>

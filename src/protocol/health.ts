@@ -68,6 +68,8 @@ export interface HealthStatus {
   readonly title: string;
   /** Whether the title only stands in for a verdict that is on its way. */
   readonly isChecking?: boolean;
+  /** Whether this is the sample, whose Solr is broken on purpose. */
+  readonly isSample?: boolean;
   /** The one step that follows it. Reading the logs is a button. */
   readonly nextStep: RemedyStep | undefined;
   /** Whether a voter is unchecked. The page then has no figures for the whole ensemble. */

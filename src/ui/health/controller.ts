@@ -341,7 +341,10 @@ export class HealthController implements Disposable {
     { name, connection, hasServers }: ConnectionDescription,
     assessment: Assessment,
     current: Reading | undefined,
-  ): Pick<HealthStatus, 'tone' | 'title' | 'isChecking' | 'unchecked' | 'nextStep' | 'facts'> {
+  ): Pick<
+    HealthStatus,
+    'tone' | 'title' | 'isChecking' | 'isSample' | 'unchecked' | 'nextStep' | 'facts'
+  > {
     const { report, isWaiting } = assessment;
     const hasVerdict = isOpen(connection) && !isWaiting;
     const verdict = isOpen(connection)
@@ -356,6 +359,7 @@ export class HealthController implements Disposable {
       tone: isWaiting ? 'unknown' : verdictOf(report),
       title: isAboutServers ? verdict : l10n.t('{0}: {1}', displayName(name), verdict),
       isChecking: isOpen(connection) && isWaiting && !this.isPaused,
+      isSample: isSimulated(current?.sample),
       unchecked: unchecked && !hasSaid(verdict, unchecked) ? unchecked : undefined,
       nextStep: hasVerdict ? chooseNextStep(report, this.suggestLogs(hasServers)) : undefined,
       facts: isOpen(connection)
