@@ -64,14 +64,17 @@ export class ShadowModel {
     return this.last.get(path) ?? { version: -1, aversion: -1 };
   }
 
-  /** @param step an operation that the server has applied */
-  apply(step: TransactionStep | SetAcl, by: Written['by']): void {
+  /**
+   * @param step an operation that the server has applied
+   * @param moved the value that the step writes, if it comes from another znode
+   */
+  apply(step: TransactionStep | SetAcl, by: Written['by'], moved?: Written): void {
     const { path } = step;
     const znode = this.znodes.get(path);
     switch (step.type) {
       case 'create':
         return this.put(path, by, {
-          data: { text: textOf(step.data), by },
+          data: moved ?? { text: textOf(step.data), by },
           acl: { text: aclText(step.acl), by },
           version: 0,
           aversion: 0,
@@ -82,7 +85,7 @@ export class ShadowModel {
         return this.put(path, by, {
           ...znode,
           version: znode.version + 1,
-          data: { text: textOf(step.data), by },
+          data: moved ?? { text: textOf(step.data), by },
         });
       case 'setAcl':
         this.lose(znode?.acl, path, by);
@@ -96,6 +99,28 @@ export class ShadowModel {
         this.lose(znode?.data, path, by);
         return this.put(path, by, undefined);
       case 'check':
+    }
+  }
+
+  /**
+   * Applies one of our transactions. A value that it deletes at one path and writes at another has
+   * moved, so it is not lost, and it keeps its author. Every value in the test is unique.
+   */
+  applyTransaction(steps: readonly TransactionStep[]): void {
+    const deleted = steps.flatMap(({ type, path }) =>
+      type === 'delete' ? (this.znodes.get(path)?.data ?? []) : [],
+    );
+    const moved = new Map<TransactionStep, Written>();
+    for (const step of steps) {
+      const data = 'data' in step && deleted.find(({ text }) => text === textOf(step.data));
+      if (data) moved.set(step, data);
+    }
+
+    const carried = new Set(moved.values());
+    for (const step of steps) {
+      const data = this.znodes.get(step.path)?.data;
+      if (step.type === 'delete' && data && carried.has(data)) this.put(step.path, 'us', undefined);
+      else this.apply(step, 'us', moved.get(step));
     }
   }
 

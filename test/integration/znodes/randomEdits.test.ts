@@ -182,7 +182,17 @@ test(
       },
       transaction: {
         value: (steps: readonly TransactionStep[]) =>
-          writing(steps, () => client.transaction(steps)),
+          inLine(async () => {
+            const results = await client.transaction(steps);
+            // The server appends a number to a sequential znode's name.
+            shadow.applyTransaction(
+              steps.map((step, index) => {
+                const result = results[index];
+                return result?.type === 'created' ? { ...step, path: result.path } : step;
+              }),
+            );
+            return results;
+          }),
       },
     }) as ZkClient;
 

@@ -17,7 +17,7 @@ import { ScriptedUser } from '../../fakes/scriptedUser';
 import { effort, randomSeed } from '../../tools/vitest/long';
 import type { ZkServer } from '../../tools/zookeeper/server.mjs';
 import { emptyServer } from '../emptyServer';
-import { bytes, closeAll, connected, path } from '../engineSupport';
+import { bytes, closeAll, connected, path, text } from '../engineSupport';
 import { planOrThrow, run } from './editCopySupport';
 import { Editing } from './editSupport';
 
@@ -87,8 +87,6 @@ const recreate = async (at: ZPath): Promise<void> => {
   await other.create(at, bytes('theirs'));
 };
 
-const notUndone = (at: string) => ({ updates: [], refused: [{ path: at, why: 'changed' }] });
-
 const sessionOf = ({ client, writer }: Editing): Session =>
   ({ id: 'dev', client, writer, options: server }) as unknown as Session;
 
@@ -142,7 +140,15 @@ test.each(['copy', 'move'] as const)(
     before = recreate;
     const { stop } = await run(editing, plan, { conflicts: 'overwrite' });
     expect(stop).toEqual({ reason: 'replaced', path: `/${kind}/to` });
-    expect(await editing.plan()).toMatchObject(notUndone(`/${kind}/to`));
+    expect(text((await other.getData(path(`/${kind}/to`))).data)).toBe('new');
+
+    // A move has deleted its source in the same transaction, and the value must stay in one place.
+    const source = kind === 'move' ? [{ path: '/move/from' }] : [];
+    expect(await editing.plan()).toMatchObject({
+      creates: [],
+      updates: [],
+      refused: [{ path: `/${kind}/to`, why: 'changed' }, ...source],
+    });
   },
 );
 

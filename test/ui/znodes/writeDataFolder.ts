@@ -67,7 +67,7 @@ export const writeDataFolder = (scene: () => Scene) =>
       await dialog.press('Choose Where to Write…');
       await quickInput.saveFile('restored', output);
 
-      const notice = await notifications.find(/Wrote \d+ znodes/);
+      const notice = await notifications.find(/Wrote [\d,]+ znodes/);
       await notice.getByRole('button', { name: 'Show How to Install It' }).click();
       await expect.poll(() => workbench.editorText()).toContain('Stop every server');
       await workbench.screenshot('write-data-folder-steps');
