@@ -88,6 +88,7 @@ const runs = selectRuns();
 const isLong = Boolean(process.env['ZKW_LONG']);
 // Everyday runs have a fixed seed, so that they can't be flaky.
 if (isLong) process.env['ZKW_SEED'] ??= String(Date.now() % 1_000_000);
+
 const seedNote = `To generate the same cases again, set ZKW_SEED=${process.env['ZKW_SEED']}.`;
 
 const names = runs.map(({ name }) => name).join(', ');
