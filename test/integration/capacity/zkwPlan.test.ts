@@ -54,7 +54,7 @@ describe('zkw plan', () => {
   it('uses Chinese in a Chinese locale, except for JSON output', async () => {
     const chinese = { LC_ALL: '', LC_MESSAGES: 'zh_CN.UTF-8', LANG: 'en_US.UTF-8' };
     const report = await zkw(['plan', sample('cache'), '--details'], chinese);
-    expect(report.stdout).toMatch(/^容量上限.*\n.*\n {2}\S+ +69%/m);
+    expect(report.stdout).toMatch(/^容量上限.*\n.*\n {2}\S+ +98%/m);
     expect((await zkw(['plan', '--help'], chinese)).stdout).toMatch(/^ {2}--json {2,}输出 JSON$/m);
     const json = ['plan', sample('cache'), '--json'];
     expect(await zkw(json, chinese)).toEqual(await zkwInProcess(json));

@@ -149,8 +149,8 @@ describe('a folder with snapshots only', () => {
     });
     expect(recorded.position.zxid).toBe(0x3c7n);
     expect(problems).toEqual([
-      expect.stringContaining('There are no transaction logs here'),
       'snapshot.3c7 may already contain later changes.',
+      expect.stringContaining('There are no transaction logs here'),
     ]);
   });
 

@@ -138,6 +138,8 @@ it.each(['long'.repeat(30), 'a:b ${c} %d'])('works with the temporary folder %s'
 });
 
 describe('with a shared port, as on Windows', () => {
+  // An earlier client that is still reconnecting would start ssh processes of its own.
+  beforeAll(closeAll);
   beforeEach(pretendToBeWindows);
   const { signal } = new AbortController();
   async function askServer(host: string): Promise<string> {
