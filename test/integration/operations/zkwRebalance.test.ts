@@ -59,7 +59,7 @@ describe('zkw rebalance', () => {
   it('only shows the plan without --apply', async () => {
     const { code, stdout } = await zkw(['rebalance', ensemble.connectString, '--run', ss.prefix]);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^\d {2}127\.0\.0\.1:\d+ +0 +16$/m);
+    expect(stdout).toMatch(/^\d {2}127\.0\.0\.1:\d+ +0 +11 to 21$/m);
     expect(stdout).toMatch(/ [1-6] clients? holding or waiting for a lock\n/);
     expect(ss.commands).toEqual([]);
   });
@@ -95,7 +95,9 @@ describe('zkw rebalance', () => {
 
     expect(await closed).toEqual([1, null]);
     expect(lines).toContain('# On 127.0.0.1, as root:');
-    expect(lines.join('\n')).toMatch(/canceled\.\nRounds: \d\. Connections closed: 1\./);
+    expect(lines.join('\n')).toMatch(
+      /canceled\.\nClients: .*\nRounds: \d\. Connections closed: 1\./,
+    );
   });
 
   it('evens out the servers without touching lock holders or expiring a session', async () => {
