@@ -191,11 +191,11 @@ describe('the static sample', () => {
     const page = workbench.webview();
     await workbench.hideSideBar();
     // Both choices and their assumption don't fit into the usual height.
-    await workbench.page.setViewportSize({ ...SIZE, height: 800 });
+    await workbench.page.setViewportSize({ ...SIZE, height: 835 });
     await workbench.openFile('orders.zkring.json');
     await page.locator('#preview-more').waitFor();
     await page.locator('h1').click();
-    await capture(workbench, 'enough', { from: 'page', height: 715 });
+    await capture(workbench, 'enough', { from: 'page', height: 745 });
     await workbench.page.setViewportSize(SIZE);
     await workbench.closeEditors();
     await workbench.openContainer();

@@ -73,7 +73,7 @@ it('prints the headline of the files as they will run', async () => {
   const { code, stdout } = await run('--check');
   expect(code).toBe(0);
   expect(stdout).toMatch(
-    /^ +Disk space .* With snapCount=100000, autopurge\.purgeInterval=24 in zoo\.cfg$/m,
+    /^ +Disk space .* with snapCount=100000, autopurge\.purgeInterval=24 in zoo\.cfg\.$/m,
   );
   const { headroom } = JSON.parse((await run('--json')).stdout) as { headroom: { factor: number } };
   expect(stdout).toContain(`(${headroom.factor}× today)`);
