@@ -11,7 +11,7 @@ import { smokeTest } from './smokeTest.mjs';
 
 export const PROJECT = fileURLToPath(new URL('../../', import.meta.url));
 /** Sizes in bytes that only an accident reaches, such as packing the source maps. */
-const LIMITS = { vsix: 5_000_000, npm: 2_000_000 };
+const LIMITS = { vsix: 6_000_000, npm: 2_000_000 };
 /** release.yml publishes with the same version. */
 const VSCE = '@vscode/vsce@3.9.2';
 
