@@ -48,13 +48,30 @@ async function review(kind: 'copy' | 'move', { inSteps = false } = {}) {
   return { text: describeReview(checked).join('\n'), commit };
 }
 
-/** Runs `act` right after the request that creates `/b` on its own. */
+/** Wraps our first write, which creates `/b` on its own. */
+function aroundFirstWrite(instead: (send: () => Promise<unknown>) => Promise<unknown>): void {
+  let isFirst = true;
+  for (const request of ['create', 'transaction'] as const) {
+    race.intercept(request, (send) => {
+      if (!isFirst) return send();
+      isFirst = false;
+      return instead(send);
+    });
+  }
+}
+
 function afterTopAppears(act: () => Promise<unknown>): void {
-  race.intercept('create', async (send) => {
+  aroundFirstWrite(async (send) => {
     const reply = await send();
     await act();
     return reply;
   });
+}
+
+async function deleteQueue(): Promise<void> {
+  const { names } = await race.theirs.getChildren(path('/a'));
+  for (const name of names) await race.theirs.delete(path(`/a/${name}`), -1);
+  await race.theirs.delete(path('/a'), -1);
 }
 
 describe('a client that takes a low number', () => {
@@ -98,14 +115,26 @@ it('never overwrites a value that a client stores while a version catches up', a
   expect(await race.ours.tree('/b')).toEqual(['/b=theirs']);
 });
 
+it('never creates the copy of a folder that a client has just deleted', async () => {
+  await createQueue(0, 20, 9_000);
+  const { commit } = await review('move', { inSteps: true });
+  let rootBefore: unknown;
+  aroundFirstWrite(async (send) => {
+    await deleteQueue();
+    rootBefore = await race.theirs.exists(path('/'));
+    return send();
+  });
+  await commit();
+  // The root's stat counts every child that was created, however briefly.
+  expect(await race.theirs.exists(path('/'))).toEqual(rootBefore);
+});
+
 it('reports a folder that lives on although a client deleted its original', async () => {
   await createQueue(0, 20, 9_000);
   const { commit } = await review('move', { inSteps: true });
   afterTopAppears(async () => {
     await race.theirs.create(path('/b/other'), bytes(''));
-    const { names } = await race.theirs.getChildren(path('/a'));
-    for (const name of names) await race.theirs.delete(path(`/a/${name}`), -1);
-    await race.theirs.delete(path('/a'), -1);
+    await deleteQueue();
   });
   expect((await commit()).races).toContainEqual({ kind: 'deletedOriginal', path: '/b' });
   expect((await race.theirs.getChildren(path('/b'))).names).toEqual(['other']);
