@@ -3,14 +3,17 @@
 import { expect, it } from 'vitest';
 import { Random } from '../../../../src/base/random';
 import { toTraffic } from '../../../../src/domain/rings/keys/countedKeys';
+import { KeyCounter } from '../../../../src/domain/rings/keys/keyCounter';
 import { KeyTally } from '../../../../src/domain/rings/keys/keyTally';
+import { MinuteTally } from '../../../../src/domain/rings/keys/minuteTally';
 import { PackedKey } from '../../../../src/domain/rings/keys/packedKey';
 import { findHotKeys } from '../../../../src/domain/rings/placement/traffic';
-import { randomSeed } from '../../../tools/vitest/long';
+import { effort, randomSeed } from '../../../tools/vitest/long';
 import { place } from '../../domain/rings/placement/place';
-import { ask, nginx, nginxLine, times } from './askHeadroom';
+import { ask, clockAt, nginx, nginxLine, times } from './askHeadroom';
 
 const SEED = randomSeed();
+const SERVERS = effort(40, 200);
 
 /** Returns a minute in which every request has a key of its own. */
 const spreadMinute = (random: Random, requests: number, minute: number): string[] =>
@@ -18,14 +21,46 @@ const spreadMinute = (random: Random, requests: number, minute: number): string[
 
 it(`needs about as many servers for a busy minute as for its keys alone (ZKW_SEED=${SEED})`, async () => {
   const random = new Random(SEED);
-  const busy = spreadMinute(random, 39_000, 0);
+  const busy = spreadMinute(random, 975 * SERVERS, 0);
   // A log of one minute has no minutes to judge, and is small enough to be counted in full.
-  const askFor = (log: string[]) => ask(nginx(40), 650, log, '--capacity', '24');
+  const askFor = (log: string[]) => ask(nginx(SERVERS), 16.25 * SERVERS, log, '--capacity', '24');
   const exact = await askFor(busy);
   const byMinute = await askFor([...busy, ...spreadMinute(random, 10, 1)]);
   const needed = exact.serversToAdd ?? NaN;
   expect(needed).toBeGreaterThan(0);
   expect(Math.abs((byMinute.serversToAdd ?? NaN) - needed)).toBeLessThanOrEqual(2);
+});
+
+it('keeps as many keys for each server of a large pool, in a minute and in the whole log', () => {
+  const servers = times(300, (i) => ({ address: `10.0.${i >> 8}.${i & 255}:80` }));
+  const counter = new KeyCounter(place('nginx-consistent', servers));
+  const distinct = 200_000;
+  for (let i = 0; i < distinct; i++) counter.add({ key: `/${i}`, count: 1, minute: '12:00' });
+
+  const { keys, minutes } = counter.finish();
+  expect([keys.counts.length, minutes?.kept[0]?.counts.length]).toEqual([distinct, distinct]);
+});
+
+it('gives up the mildest minutes, and not their keys, when the memory is full', () => {
+  const budget = 20_000;
+  const tally = new MinuteTally([1, 1], budget);
+  const key = new PackedKey();
+  const addKeys = (minute: number, keys: number, group: number, count = 1): void => {
+    for (let i = 0; i < keys; i++)
+      tally.add(clockAt(minute), key.set(`/${group}/${i}`), count, group);
+  };
+
+  for (let minute = 0; minute < 60; minute++) {
+    for (const group of [0, 1]) addKeys(minute, minute === 5 ? 1_200 : 1_000, group);
+    if (minute === 11) addKeys(minute, 1, 0, 50);
+    if (minute === 17) addKeys(minute, 300, 1);
+  }
+
+  const kept = tally.finish()?.kept ?? [];
+  expect(kept.reduce((sum, { counts }) => sum + counts.length, 0)).toBeLessThanOrEqual(budget);
+  expect(kept.filter(({ isSample }) => isSample)).toEqual([]);
+  // These are the busiest minute, the one with the hottest key, and the worst of one server.
+  expect(kept.map(({ name }) => name)).toEqual(expect.arrayContaining([5, 11, 17].map(clockAt)));
 });
 
 it(`calls no key hot because it stands for others in a sample (ZKW_SEED=${SEED})`, () => {
