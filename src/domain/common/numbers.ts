@@ -63,19 +63,22 @@ const MIN_PERCENT = 0.01;
 
 const isNegligible = (ratio: number): boolean => ratio > 0 && 100 * ratio < MIN_PERCENT;
 
+/** Drops floating-point error, which would decide whether 52.5% is rounded up or down. */
+export const toPercentage = (ratio: number): number => significant(100 * ratio, 12);
+
 /** Formats a ratio as a percentage: `70%`, `18.3%`, `<0.01%`. */
 export const percent = (ratio: number, digits?: number): string =>
-  isNegligible(ratio) ? `<${MIN_PERCENT}%` : `${formatNumber(100 * ratio, digits)}%`;
+  isNegligible(ratio) ? `<${MIN_PERCENT}%` : `${formatNumber(toPercentage(ratio), digits)}%`;
 
 /** Formats a ratio as a whole percentage: `36%`. */
-export const wholePercent = (ratio: number): string => `${Math.round(100 * ratio)}%`;
+export const wholePercent = (ratio: number): string => `${Math.round(toPercentage(ratio))}%`;
 
 /**
  * Formats a percentage for table columns, with one decimal, or two significant digits below 1%:
  * `20.0%`, `0.046%`.
  */
 export function fixedPercent(ratio: number): string {
-  const size = Math.abs(100 * ratio);
+  const size = Math.abs(toPercentage(ratio));
   if (isNegligible(Math.abs(ratio))) return `<${MIN_PERCENT}%`;
   return `${ratio < 0 ? '−' : ''}${size > 0 && size < 1 ? formatNumber(size, 2) : size.toFixed(1)}%`;
 }

@@ -1,6 +1,7 @@
 /** The two rates that turn a server's share of the keys into its utilization. */
 
 import { ABOVE_ZERO } from '../common/fields/fields';
+import { significant, toPercentage } from '../common/numbers';
 import { formatQuantity, parseQuantity, PER_SECOND } from '../common/quantity';
 
 /** Both are in requests per second. */
@@ -44,6 +45,7 @@ export type UtilizationLevel = 'enough' | 'tight' | 'overloaded';
 
 /** Classifies a utilization as it is displayed, so that 70% always meets the goal. */
 export function classifyUtilization(rho: number): UtilizationLevel {
-  if (Number(rho.toFixed(3)) >= 1) return 'overloaded';
-  return Number(rho.toFixed(2)) > UTILIZATION_GOAL ? 'tight' : 'enough';
+  const percentage = toPercentage(rho);
+  if (significant(percentage, 3) >= 100) return 'overloaded';
+  return Math.round(percentage) > toPercentage(UTILIZATION_GOAL) ? 'tight' : 'enough';
 }

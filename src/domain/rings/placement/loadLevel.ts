@@ -1,5 +1,5 @@
 import * as l10n from '../../../base/l10n';
-import { percent } from '../../common/numbers';
+import { percent, toPercentage } from '../../common/numbers';
 
 /** How a server's share compares with its fair share. */
 export type LoadLevel = 'over' | 'fair' | 'under';
@@ -32,4 +32,5 @@ export function describeLevel(level: LoadLevel): string {
 }
 
 /** Formats a fraction with two significant digits, or three where rounding could suggest 100%. */
-export const sharePercent = (share: number): string => percent(share, share >= 0.995 ? 3 : 2);
+export const sharePercent = (share: number): string =>
+  percent(share, toPercentage(share) >= 99.5 ? 3 : 2);
