@@ -112,7 +112,7 @@ describe('a Compose project', { timeout: TIMEOUT_MS }, () => {
     const line = `4lw.commands.whitelist=${findAdvisedCommands(advice) ?? expect.unreachable(advice)}`;
     const text = composeFile(THREE, [1, 2, 3], `      ZOO_CFG_EXTRA: ${line}`);
     await writeFile(join(folder, 'compose.yml'), text);
-    const command = (await readManual('apply an edited file', 1)).replace(
+    const command = (await readManual('create a container again', 1)).replace(
       'FILE',
       join(folder, 'compose.yml'),
     );
