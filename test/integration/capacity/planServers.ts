@@ -15,7 +15,6 @@ import { QUIET_LOGBACK } from '../../tools/zookeeper/prepare.mjs';
 import { ZkEnsemble } from '../../tools/zookeeper/zkEnsemble.mjs';
 import { ZkServer } from '../../tools/zookeeper/zkServer.mjs';
 import { findFile, generateFiles } from '../../unit/domain/capacity/config/configSupport';
-import { until } from '../engineSupport';
 import { makeTlsFiles } from '../tlsFiles';
 import { fill, openClients, pathOf, repeat, rewrite, setDistinctAcls, watch } from './heapSupport';
 
@@ -124,11 +123,16 @@ export async function applyLoad(
   const data = new Uint8Array(group.dataBytes);
   // Keeps a quarter of a second's writes in flight.
   const writes = Math.max(2 * COMMIT_LOG_COUNT, resources.snapCount + 10);
-  await repeat(writes, Math.ceil(load.writes / 4), (at) =>
-    client.setData(pathOf(group, group.count - 1 - (at % WRITTEN)), data, -1),
-  );
-  for (const server of ensemble.servers) {
-    await until('a snapshot is written', () => hasSnapshotAfter(server, filled));
+  // A server skips a snapshot while it is still writing the one before, so the load has to go on.
+  let hasSnapshots = false;
+  while (!hasSnapshots) {
+    await repeat(writes, Math.ceil(load.writes / 4), (at) =>
+      client.setData(pathOf(group, group.count - 1 - (at % WRITTEN)), data, -1),
+    );
+    const running = ensemble.servers.filter(({ isRunning }) => isRunning);
+    hasSnapshots = (await Promise.all(running.map((it) => hasSnapshotAfter(it, filled)))).every(
+      Boolean,
+    );
   }
 
   await atMeanSize?.();
