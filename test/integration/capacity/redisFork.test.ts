@@ -20,6 +20,7 @@ const run = promisify(execFile);
 const MEMORY = 128 * MIB;
 const SCALE = 32;
 const ITEM_BYTES = 1000;
+const PIPELINE = 100;
 /** A process is busiest at the plan's utilization goal. */
 const UTILIZATION = 0.7;
 
@@ -48,7 +49,9 @@ class Redis extends Service {
   /** Sets random keys, of which there are more than fit. */
   async write(count: number): Promise<void> {
     const keys = Math.round(MEMORY / ITEM_BYTES);
-    const load = `-t set -n ${Math.round(count)} -r ${keys} -d ${ITEM_BYTES} -c 1 -P 100 -q`;
+    // If its last pipeline overshoots the count, the benchmark can mistake its end for a lost server.
+    const requests = PIPELINE * Math.ceil(count / PIPELINE);
+    const load = `-t set -n ${requests} -r ${keys} -d ${ITEM_BYTES} -c 1 -P ${PIPELINE} -q`;
     await run('redis-benchmark', ['-h', '127.0.0.1', '-p', this.port, ...load.split(' ')]);
   }
 

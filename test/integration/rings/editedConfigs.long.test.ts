@@ -10,6 +10,8 @@ import { CONFIGS } from './editedConfigs';
 import { prepare, startMocks } from './editedProxies';
 
 const KEYS = 100;
+/** A user's own server takes over a removed one's line. Those of a fix, such as `new1`, go last. */
+const SPARE = 'spare:80';
 const OTHER_ALGORITHM: Readonly<Record<string, string>> = {
   'haproxy-consistent': 'haproxy-map',
   'haproxy-map': 'haproxy-consistent',
@@ -28,8 +30,8 @@ function listChanges({ servers, preset }: PoolRing, program: string): [string, P
     ['remove the first', { removed: [first] }],
     ['remove the third', { removed: [third] }],
     ['add two', { added: ['new1:80', 'new2:80=2'] }],
-    ['replace the second', { removed: [second], added: ['new1:80'] }],
-    ['replace one with two', { removed: [first], added: ['new1:80', 'new2:80'] }],
+    ['replace the second', { removed: [second], added: [SPARE] }],
+    ['replace one with two', { removed: [first], added: [SPARE, 'new2:80'] }],
     ['drain', { drained: [first] }],
     ['reweight', { weights: { [first]: 5, [third]: 7 } }],
   ];
@@ -68,7 +70,7 @@ it.each(Object.entries(CONFIGS))('%s', { timeout: 300_000 }, (_, config) =>
 
       const { text, after } = edit(whatIf);
       const context = `${change}:\n${text}`;
-      expect(text, context).not.toMatch(/new\d/);
+      expect(text, context).not.toMatch(/new\d|spare:80/);
       if (after.preset.policy) {
         const turns = listTurns(after);
         const real = await ask(text, listKeys(after, turns.length));
@@ -86,10 +88,10 @@ describe('in the real program', { timeout: 120_000 }, () => {
   it.each([
     ['HAProxy with implicit IDs', [], 0.14],
     ['HAProxy with some IDs', [], 0.25],
-    ['HAProxy map-based', ['new1:80'], 0.25],
-    ['nginx ip_hash', ['new1:80'], 0.25],
-    ['twemproxy without names', ['new1:80'], 0.25],
-    ['twemproxy modula', ['new1:80'], 0.25],
+    ['HAProxy map-based', [SPARE], 0.25],
+    ['nginx ip_hash', [SPARE], 0.25],
+    ['twemproxy without names', [SPARE], 0.25],
+    ['twemproxy modula', [SPARE], 0.25],
   ])('only the keys of the first server move: %s', (name, added, share) =>
     withDirectory(async (directory) => {
       const { source, pool, edit, ask } = prepare(CONFIGS[name] ?? expect.unreachable(), directory);
