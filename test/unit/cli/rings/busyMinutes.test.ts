@@ -35,7 +35,8 @@ it('keeps as many keys for each server of a large pool, in a minute and in the w
   const servers = times(300, (i) => ({ address: `10.0.${i >> 8}.${i & 255}:80` }));
   const counter = new KeyCounter(place('nginx-consistent', servers));
   const distinct = 200_000;
-  for (let i = 0; i < distinct; i++) counter.add({ key: `/${i}`, count: 1, minute: '12:00' });
+  const line = { count: 1, minute: '12:00', isKeyless: false, server: undefined };
+  for (let i = 0; i < distinct; i++) counter.add({ ...line, key: `/${i}` });
 
   const { keys, minutes } = counter.finish();
   expect([keys.counts.length, minutes?.kept[0]?.counts.length]).toEqual([distinct, distinct]);
