@@ -12,7 +12,7 @@ import type { DiskGrowth, ServerObservations } from '../../monitoring/observatio
 import { memberAddresses, nameServers } from '../../monitoring/serverNames';
 import { LOSSY_REMEDIES } from '../lossyRemedies';
 import { adviseOnSlowDisk } from '../slowDiskRemedy';
-import { detailObstacle, findGaps, metricObstacle } from './gaps';
+import { counterObstacle, detailObstacle, findGaps } from './gaps';
 import { type Answered, answeringMembers, recentSamples, stepsOf } from './history';
 import { durationText } from './pauses';
 
@@ -51,9 +51,8 @@ export function slowDisk(observations: ServerObservations): RuleOutcome[] {
     return ms === undefined ? [] : [{ member, ms }];
   });
   const gaps = findGaps(observations, l10n.t('Disk latency'), (member) => {
-    const { fsync } = member.sample.totals;
-    if (!fsync) return metricObstacle(member, () => undefined);
-    if (slow.some((entry) => entry.member === member)) return undefined;
+    const obstacle = counterObstacle(observations, member, ({ totals }) => totals.fsync, 1);
+    if (obstacle || slow.some((entry) => entry.member === member)) return obstacle;
 
     // The mean since startup can't vouch for the disk today.
     const flushes = listFlushes(recentSamples(observations), member.address);

@@ -1,7 +1,8 @@
 import * as l10n from '../../../../base/l10n';
 import { groupBy } from '../../../common/groupBy';
+import { sentences } from '../../../common/joinText';
 import type { RuleGap } from '../../../findings/rule';
-import { describeUnchecked, explainNoContact } from '../../monitoring/coverage';
+import { askForOwnAddresses, describeUnchecked, explainNoContact } from '../../monitoring/coverage';
 import { type ServerRefusal, hasContact } from '../../monitoring/ensembleSample';
 import {
   type ServerDetails,
@@ -70,13 +71,19 @@ export function metricObstacle(
   return refusal ? refusalObstacle(refusal) : { reason: l10n.t('The metrics did not arrive.') };
 }
 
-/** Like `metricObstacle`, for a counter, which says nothing until it was read twice. */
+/** Like `metricObstacle`, for a counter, which says nothing until one server has reported it twice. */
 export function counterObstacle(
   observations: ServerObservations,
   member: Answered,
   counter: (sample: ServerSample) => unknown,
+  minSamples = 2,
 ): GapReason | undefined {
-  return metricObstacle(member, counter) ?? sampleCountObstacle(observations, 2);
+  if (member.isShared === true) {
+    const cause = l10n.t('Through a shared address, each answer can come from another server.');
+    return { reason: sentences(cause, askForOwnAddresses()) };
+  }
+
+  return metricObstacle(member, counter) ?? sampleCountObstacle(observations, minSamples);
 }
 
 /** Returns a reason if there are fewer than `count` recent samples. */

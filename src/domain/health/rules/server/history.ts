@@ -74,13 +74,16 @@ export interface CounterStep {
 
 /**
  * Follows one of a server's counters. A step spans any samples that the server missed. Steps across
- * a restart or a reset are left out.
+ * a restart or a reset are left out. A load balancer's address has none, because its answers come
+ * from different servers.
  */
 export function stepsOf(
   samples: readonly EnsembleSample[],
   address: string,
   counter: (sample: ServerSample) => number | undefined,
 ): CounterStep[] {
+  if (samples.some((sample) => memberAt(sample, address)?.isShared)) return [];
+
   const steps: CounterStep[] = [];
   let last: { from: EnsembleSample; before: ServerSample; value: number } | undefined;
   for (const to of samples) {

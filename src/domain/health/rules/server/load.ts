@@ -11,7 +11,7 @@ import { memberAddresses, nameServers } from '../../monitoring/serverNames';
 import { serverWindow } from '../../monitoring/serverWindow';
 import { bufferLimit, describeShare } from '../tree/sizes';
 import { findSlowFsyncMs } from './disk';
-import { findGaps, metricObstacle, sampleCountObstacle } from './gaps';
+import { counterObstacle, findGaps } from './gaps';
 import { answeringMembers, recentSamples, type CounterStep, stepsOf } from './history';
 import { durationText } from './pauses';
 
@@ -47,12 +47,13 @@ function isKnownToBeSlow({ before, after }: CounterStep): boolean {
 /** Reports servers that receive requests faster than they complete them. */
 export function overloaded(observations: ServerObservations): RuleOutcome[] {
   const samples = recentSamples(observations).slice(-SUSTAINED_SAMPLES - 1);
-  const gaps = findGaps(
-    observations,
-    l10n.t('Overload'),
-    (member) =>
-      metricObstacle(member, ({ gauges }) => gauges.outstanding) ??
-      sampleCountObstacle(observations, SUSTAINED_SAMPLES + 1),
+  const gaps = findGaps(observations, l10n.t('Overload'), (member) =>
+    counterObstacle(
+      observations,
+      member,
+      ({ gauges }) => gauges.outstanding,
+      SUSTAINED_SAMPLES + 1,
+    ),
   );
   const busy = answeringMembers(observations).flatMap((member) => {
     const steps = stepsOf(samples, member.address, ({ gauges }) => gauges.outstanding);

@@ -40,6 +40,30 @@ describe('the server rules', () => {
     ]);
   });
 
+  it('do not subtract one server’s counters from another’s behind a load balancer', () => {
+    // Each sample reaches a server that has had more trouble since its start, though none of late.
+    const observations = observeThree(8, (index) => ({
+      values: {
+        cnt_fsynctime: 10 + index,
+        sum_fsynctime: 6_000 * index,
+        stale_sessions_expired: 50 * index,
+        connection_rejected: 50 * index,
+        sum_jvm_pause_time_ms: 20_000 * index,
+        max_jvm_pause_time_ms: 20_000,
+      },
+    }));
+    const samples = observations.samples.map((sample) => ({
+      ...sample,
+      members: sample.members.slice(0, 1).map((member) => ({ ...member, isShared: true })),
+    }));
+    const balanced = { ...observations, samples };
+    for (const rule of ['slow-disk', 'sessions-expired', 'connection-limit', 'server-paused']) {
+      expect(alarmsOf(checkServers(observations)).join()).toContain(rule);
+      expect(alarmsOf(checkServers(balanced)).join()).not.toContain(rule);
+      expect(reasonsOf(rule, balanced).join(), rule).toMatch(/each server's own address/);
+    }
+  });
+
   it('keep a clean scan from looking healthy if no server responds', () => {
     const silent = checkServers(observeThree(3, (_, id) => failing(id, 'connectTimeout')));
     const passed = [{ system: 'zookeeper', rule: 'large-session' }];
