@@ -42,7 +42,14 @@ test('reports quotas, but not one election', async () => {
     () => health.live.report.claims?.every(({ status }) => status === 'confirmed') === true,
     90_000,
   );
-  expect(health.find('recently-started')).toBeUndefined();
+  // On 3.8.0, one of a server's threads can really fail as it loses its leader.
+  const metrics = await Promise.all(
+    ensemble.servers.map(({ port }) => fourLetterWord('127.0.0.1', port, 'mntr')),
+  );
+  const hasFailedThread = metrics.some((text) => /unrecoverable_error_count\s+[1-9]/.test(text));
+  expect(health.find('recently-started')?.title ?? '').toMatch(
+    hasFailedThread ? /^A critical thread has failed/ : /^$/,
+  );
 });
 
 test('reports a follower that keeps rejoining its leader', async () => {
