@@ -1,4 +1,4 @@
-import { afterEach } from 'vitest';
+import { beforeEach } from 'vitest';
 import type { Workbench } from './workbench';
 
 /** Closing a dialog or a prompt may open the next one. */
@@ -9,16 +9,17 @@ const MAX_OVERLAYS = 10;
  * that later tests can use it.
  */
 export function cleanUpAfterFailures(workbench: () => Workbench): void {
-  afterEach(async ({ task }) => {
-    if (task.result?.state !== 'fail') return;
+  // An `afterEach` would be skipped if an inner one failed, as closing an unsaved editor does.
+  beforeEach(({ onTestFailed }) => {
+    onTestFailed(async ({ task }) => {
+      const [error] = task.result?.errors ?? [];
+      if (error) {
+        error.stack = `${await describeWindow(workbench())}\n${error.stack ?? error.message}`;
+      }
 
-    const [error] = task.result.errors ?? [];
-    if (error) {
-      error.stack = `${await describeWindow(workbench())}\n${error.stack ?? error.message}`;
-    }
-
-    await workbench().screenshot(`failed-${task.name}`);
-    await cleanUp(workbench());
+      await workbench().screenshot(`failed-${task.name}`);
+      await cleanUp(workbench());
+    });
   });
 }
 
