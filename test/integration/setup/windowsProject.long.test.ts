@@ -34,6 +34,10 @@ const WINE_FAULTS = [
     reason: "Wine 8 can't remove a folder while one of its files is still being closed.",
     pattern: /(loggedServers|incompleteFolder)\.test\.ts › .*ENOTEMPTY/,
   },
+  {
+    reason: 'Wine has no working PowerShell, so the launcher never starts.',
+    pattern: /batchArguments\.test\.ts › zkw\.cmd in (powershell|pwsh) .*ENOENT/,
+  },
 ];
 
 let clone: Awaited<ReturnType<typeof cloneForWindows>>;

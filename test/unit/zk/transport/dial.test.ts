@@ -26,6 +26,9 @@ const fakeTunnel = (host: string, proxy: Server) =>
     }),
   });
 
+/** On Windows, only a connection that allows a shared port uses a SOCKS listener. */
+const through = (host: string) => ({ addressMap: { '*': host }, allowSharedPort: true });
+
 beforeEach(async () => {
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -54,7 +57,7 @@ test('times out on an unreachable server behind an SSH host', async () => {
   const ssh = createServer((socket) => void server.emit('connection', socket));
   const tunnel = fakeTunnel('ssh://bastion', ssh);
   const { signal } = new AbortController();
-  const options = { timeoutMs: 100, signal, addressMap: { '*': 'ssh://bastion' } };
+  const options = { timeoutMs: 100, signal, ...through('ssh://bastion') };
   const dialled = dial({ host: 'zk1', port: 2181 }, options);
   await expect(dialled).rejects.toMatchObject({ code: 'ETIMEDOUT' });
   tunnel.end();
@@ -75,8 +78,8 @@ test('gives a TLS handshake the whole timeout of a query, with or without a tunn
   const ssh = createSocksProxy();
   const tunnel = fakeTunnel('ssh://slow', ssh);
   const { port } = server.address() as AddressInfo;
-  const queries = [undefined, { '*': 'ssh://slow' }].map((addressMap) =>
-    sendFourLetterWord('127.0.0.1', port, 'srvr', { tls: {}, addressMap }).catch(codeOf),
+  const queries = [{}, through('ssh://slow')].map((route) =>
+    sendFourLetterWord('127.0.0.1', port, 'srvr', { tls: {}, ...route }).catch(codeOf),
   );
   const codes = await Promise.all(queries);
   tunnel.end();
@@ -89,7 +92,7 @@ test('closes the tunneled connection when a TLS file cannot be read', async () =
   const tunnel = fakeTunnel('ssh://gate', ssh);
   const { signal } = new AbortController();
   const tls = { caFile: '/nowhere/ca.pem' };
-  const options = { timeoutMs: 60_000, signal, tls, addressMap: { '*': 'ssh://gate' } };
+  const options = { timeoutMs: 60_000, signal, tls, ...through('ssh://gate') };
   const dialled = dial({ host: 'zk1', port: 2181 }, options);
   await expect(dialled).rejects.toThrow('/nowhere/ca.pem cannot be read');
   await expect.poll(() => sockets.every((socket) => socket.destroyed)).toBe(true);
