@@ -99,11 +99,26 @@ function checkProjection(draft: Draft, evaluated: EvaluatedPlan): number {
   );
   for (const { label, detail, shares } of comparable) {
     const where = `${label} at ${factor}× in ${JSON.stringify(draft)}`;
-    expect(findTyped(label, detail), where).toContainEqual(expect.closeTo(shares[1] ?? NaN, 2));
+    // Only whole clients can be typed, so that bar can be off by half a client.
+    const rounding = label.includes('maxClientCnxns')
+      ? 0.5 / typed.input.ensemble.maxClientCnxns
+      : 0;
+    const errors = findTyped(label, detail).map((share) => Math.abs(share - (shares[1] ?? NaN)));
+    expect(Math.min(...errors), where).toBeLessThan(0.005 + rounding);
   }
 
   return comparable.length;
 }
+
+it('measures throughput against the same limit once a plan misses its latency goal', () => {
+  const ownLoad = { readsPerSecond: 27_000, writesPerSecond: 2_700 };
+  const [met, missed] = [100, 1].map((writeGoalMs) =>
+    evaluate({ ownLoad, ensemble: { writeGoalMs } }),
+  );
+  expect([met, missed].map((it) => it?.plan.headroom !== undefined)).toEqual([true, false]);
+  const [expected = NaN] = met ? sharesOf(met, 'Request throughput') : [];
+  expect(missed && sharesOf(missed, 'Request throughput')).toEqual([expect.closeTo(expected, 2)]);
+});
 
 describe(`the bars of random plans (ZKW_SEED=${seed})`, () => {
   const plans = sample(anyPlan, { seed, numRuns: effort(30, 1000) }).flatMap((draft) => {
