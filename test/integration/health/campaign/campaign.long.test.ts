@@ -276,10 +276,16 @@ async function watchEvent(
   users: readonly User[],
   event: Fault,
   servers: readonly [number, number],
+  entry: number,
 ): Promise<Watched> {
   const { checkMs, calmMs } = MID_CHECK;
   const { during, lastsMs = MID_CHECK.faultMs } = event;
-  const expected = (await lab.countConnections()) + users.length;
+  // A leader with `leaderServes=no` takes no client, so a check that has only its address can't connect.
+  const isServing = (await lab.mode(entry)) !== undefined;
+  const connecting = users.filter(
+    ({ route }) => isServing || (route !== 'one' && route !== 'tunnel'),
+  );
+  const expected = (await lab.countConnections()) + connecting.length;
   if (during === 'start') await event.apply(lab, ...servers);
 
   const checking = checkAll(lab, users, '--for', `${checkMs / 1000}s`);
@@ -374,7 +380,7 @@ describe.concurrent('the fault campaign', () => {
 
       const event = faults.find(({ during }) => during);
       const watched = await (event
-        ? watchEvent(lab, users, event, serversAt(event.role))
+        ? watchEvent(lab, users, event, serversAt(event.role), plan.entry)
         : watchState(lab, users, plan));
       const { truth, doubt } = watched;
       const checks = watched.checks.map((check) => ({

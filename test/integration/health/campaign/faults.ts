@@ -301,9 +301,9 @@ export const ROUTINE = {
       const writing = lab.write(Infinity, { through: [leader] });
       await lab.write(5, { through: others });
       lab.signal(leader, 'SIGSTOP');
-      const isReplaced = async () => (await Promise.all(others.map(lab.mode))).includes('leader');
+      // With `leaderServes=no`, the new leader doesn't say that it leads, but a write shows it.
+      const isReplaced = () => lab.write(5, { through: others });
       if (!(await within(60_000, isReplaced))) throw new Error('The leader was not replaced');
-      await lab.write(5, { through: others });
       lab.signal(leader, 'SIGCONT');
       await within(60_000, async () => (await lab.mode(leader)) === 'follower');
       await writing;
