@@ -47,8 +47,9 @@ it('gives up the mildest minutes, and not their keys, when the memory is full', 
   const tally = new MinuteTally([1, 1], budget);
   const key = new PackedKey();
   const addKeys = (minute: number, keys: number, group: number, count = 1): void => {
-    for (let i = 0; i < keys; i++)
+    for (let i = 0; i < keys; i++) {
       tally.add(clockAt(minute), key.set(`/${group}/${i}`), count, group);
+    }
   };
 
   for (let minute = 0; minute < 60; minute++) {
