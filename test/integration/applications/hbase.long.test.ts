@@ -122,6 +122,8 @@ describe('HBase', { timeout: SCENARIO_MS }, () => {
     expect(await count()).toBe('100');
     master = await scene.cluster.start('master');
     await scene.waitForReply('list');
+    // A master lists the tables while it is still starting, but creates one only once it is ready.
+    await scene.run('add-table');
     await scene.diagnosis.waitUntilHealthy();
   });
 
