@@ -44,10 +44,11 @@ export function findWriter(
  * @param isCombined whether other containers' servers logged too, so that the file's name is no evidence
  */
 function matchServer(
-  { file, source, myid, markers }: ProgramLog,
+  log: ProgramLog,
   sample: EnsembleSample,
   isCombined: boolean,
 ): { readonly server: MemberSample; readonly rank: number } | undefined {
+  const { file, source, myid, markers } = log;
   // An answer through a load balancer says nothing about the server that wrote this log.
   const servers = modelEnsemble(sample).servers.filter(({ isShared }) => !isShared);
   const hostOf = ({ address }: MemberSample): string => splitAddress(address).host;
@@ -57,10 +58,24 @@ function matchServer(
     servers.filter(({ id }) => id !== undefined && name.endsWith(`(${id})`)),
     servers.filter((server) => hasHost(source, findOwnHost(server, sample) ?? hostOf(server))),
     servers.filter((server) => hasHost(name, hostOf(server)) && (mayBeAlone || servers.length > 1)),
-    servers.filter(({ id }) => id !== undefined && `${id}` === myid),
+    servers.filter((server) => `${server.id}` === myid && !mayHaveWrongId(log, server, servers)),
     mayBeAlone && !isCombined ? servers : [],
   ];
   const rank = candidates.findIndex(({ length }) => length === 1);
   const server = candidates[rank]?.[0];
   return server && { server, rank };
+}
+
+/** With a working server's ID, another server tries to listen at that one's address, and fails. */
+function mayHaveWrongId(
+  { known, markers }: ProgramLog,
+  owner: MemberSample,
+  servers: readonly MemberSample[],
+): boolean {
+  const cannotListen = [...known].some(
+    ([{ rule }, { line }]) =>
+      (rule === 'bind-address' || rule === 'port-in-use') && line > (markers.ready ?? 0),
+  );
+  const isServing = ({ kind }: MemberSample): boolean => kind === 'answered';
+  return cannotListen && isServing(owner) && !servers.every(isServing);
 }

@@ -41,6 +41,18 @@ it('otherwise goes by an ID that only one container has', () => {
   expect(writersOf(logs, published())).toEqual([undefined, undefined, 3]);
 });
 
+it.each(['Address already in use', 'Cannot assign requested address'])(
+  'does not go by the ID of a server that fails with “%s” while another has that ID',
+  (error) => {
+    const failure = `9 ERROR Exception while listening\njava.net.BindException: ${error}`;
+    const members = [answered('s1', 'follower'), failingWith('s2', 'closedPort')];
+    const sample = ensembleAt(NOW, ...members, answered('s3', 'leader'));
+    expect(writersOf([logOf(1, start(60), failure)], sample)).toEqual([undefined]);
+    expect(writersOf([logOf(2, start(60), failure)], sample)).toEqual([2]);
+    expect(writersOf([logOf(1, start(60), failure, ...run(5))], sample)).toEqual([1]);
+  },
+);
+
 it('leaves out another ensemble of the same project', () => {
   const logs = [containerLog('other-1', 1), containerLog('zoo1-1', 1)];
   expect(writersOf(logs, published(['zoo1', 'zoo2', 'zoo3']))).toEqual([undefined, 1]);
