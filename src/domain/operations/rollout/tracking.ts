@@ -4,9 +4,12 @@
 import { type EnsembleModel, presenceOf } from '../../health/monitoring/ensembleModel';
 import {
   type EnsembleSample,
+  type MemberSample,
   sampleOf,
   selfReportOf,
 } from '../../health/monitoring/ensembleSample';
+import { haveSameCreator } from '../../health/monitoring/selfReport';
+import { isNewProcess } from '../../health/monitoring/serverWindow';
 import { hasMember, isSameList } from '../../rollout/stages';
 import type {
   RolloutGoal,
@@ -26,6 +29,9 @@ import {
   serverWithId,
   modelLatest,
 } from './liveState';
+
+/** A restart keeps the client port closed for longer than this, because a JVM has to start. */
+const FASTEST_RESTART_MS = 300;
 
 /** The part of a rollout's phase that comes from observing the servers. */
 export interface Tracking {
@@ -131,8 +137,31 @@ function addEvidence(
   model: EnsembleModel,
   isDown: boolean,
 ): PendingAction {
-  const { address = '' } = serverWithId(model, action.step.id) ?? {};
-  return { ...action, ...(isDown ? { wasDown: true } : readSilence(samples, address)) };
+  const server = serverWithId(model, action.step.id);
+  const silence = isDown ? { wasDown: true } : readSilence(samples, server?.address ?? '');
+  const unseenUntil = samples.findLast(
+    ({ at }, index) => at > action.at && at - (samples[index - 1]?.at ?? at) > FASTEST_RESTART_MS,
+  )?.at;
+  const seen = { ...action, ...silence, unseenUntil: unseenUntil ?? action.unseenUntil };
+  return followProcess(seen, server);
+}
+
+/**
+ * Moves an action on to the server's latest session, if the old process must have opened it. A
+ * server that has rejoined has new session IDs too, which must not pass for a restart.
+ */
+function followProcess(action: PendingAction, server: MemberSample | undefined): PendingAction {
+  const { at, sessionId, totals, wasDown, unseenUntil } = action;
+  const report = selfReportOf(server);
+  if (!report || report.at <= at || sessionId === undefined || wasDown) return action;
+
+  const isOldProcess =
+    unseenUntil === undefined
+      ? isNewProcess(totals, sampleOf(server)?.totals) !== true
+      : report.at >= unseenUntil && haveSameCreator({ ...report, at, sessionId }, report);
+  return isOldProcess
+    ? { ...action, at: report.at, sessionId: report.sessionId, unseenUntil: undefined }
+    : action;
 }
 
 /** Whether the action has taken effect: in the leader's list for `reconfig`, or else on its server. */

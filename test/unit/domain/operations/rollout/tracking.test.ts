@@ -14,8 +14,9 @@ import {
   UNTRACKED,
 } from '../../../../../src/domain/operations/rollout/tracking';
 import type { RolloutStep } from '../../../../../src/domain/rollout/state';
+import { ensembleAt } from '../../health/monitoring/samples';
 import { toMembership } from '../../rollout/ensembleSupport';
-import { restarted, server, silent, watch } from './servers';
+import { restarted, server, silent, watch, withSession } from './servers';
 
 const list = toMembership('vvv');
 const START: Tracking = {
@@ -87,6 +88,24 @@ it.each<[boolean, RolloutEvents, object]>([
   expect(restarting(isManual)(server(1), events).pendingAction).toMatchObject(pendingAction);
 });
 
+it.each([
+  ['without a break', [200, 200, 200], []],
+  ['with a break only before its last old session', [5_000, 200, 200], []],
+  ['with a break that could hide a restart', [200, 200, 5_000], [1]],
+])('tells a rejoin from a restart if it has watched %s', (_, pauses, restartedIds) => {
+  let tracking = begin({ action: 'restart', id: 1, label: '1', list });
+  const seen = observe(server(1));
+  const samples = [ensembleAt(0, server(1), server(2), server(3))];
+  for (const [index, pause] of pauses.entries()) {
+    const at = (samples.at(-1)?.at ?? 0) + pause;
+    const first = withSession(index < 2 ? server(1) : restarted(1), { at });
+    samples.push(ensembleAt(at, first, server(2), server(3)));
+    tracking = track(tracking, { ...seen, samples });
+  }
+
+  expect(tracking.restartedIds).toEqual(restartedIds);
+});
+
 it('takes the list that a server was started with, until it reports one', () => {
   const sent = toMembership('vvvv');
   const down = track(
@@ -124,7 +143,7 @@ it('completes a reconfig only once the leader has its list', () => {
   const before = begin({ action: 'reconfig', id: 1, label: '1', list: two });
   const after = (id: number) =>
     track(before, { ...observe(server(1)), lists: new Map([[id, two]]) }).pendingAction;
-  expect([after(2), after(3)]).toEqual([before.pendingAction, undefined]);
+  expect([after(2)?.step, after(3)]).toEqual([before.pendingAction?.step, undefined]);
 });
 
 it('stops leaving out a server that has returned, and keeps its first version', () => {
