@@ -119,6 +119,7 @@ describe('a route that isn’t logged', () => {
 
   it.each([
     ['location /static/', `${ROOT} ${OFF}`],
+    ['location = /pixel', `${ROOT} location = /pixel { access_log off; ${PASS} }`],
     [
       'location /a/',
       `location /a/ { access_log a.log; ${PASS} } location / { try_files $uri @app; } location @app { ${PASS} }`,
@@ -130,6 +131,11 @@ describe('a route that isn’t logged', () => {
     const answer = await ask(site(server), RATE, pages(1_000));
     expect(answerOf(answer)).toMatch(/^Only if the requests that aren’t logged/);
     expect(answer.lines.at(-1)).toContain(`Because of “${name}”`);
+  });
+
+  it.each(['/healthz', '/api/ping', '/up', '/favicon.ico'])('isn’t %s alone', async (path) => {
+    const server = `${ROOT} location = ${path} { access_log off; ${PASS} }`;
+    expect(answerOf(await ask(site(server), RATE, pages(1_000)))).toMatch(/^Yes/);
   });
 
   it('isn’t a subrequest that goes to another upstream', async () => {
