@@ -107,7 +107,7 @@ export function checkOwned(input: PlanInput, order: PoolOrder, today: PoolChoice
     ...causes.slice(0, 1).map(({ where }) =>
       checkGoal(MONTHS_GOAL, month, '1', {
         relation: 'atLeast',
-        label: l10n.t('Months in which buying servers is enough'),
+        label: l10n.t('Months until more servers no longer help'),
         input: where,
         limit: monthsToHorizon(input.ensemble),
         advice: sentences(causes.map(({ message }) => message)),
