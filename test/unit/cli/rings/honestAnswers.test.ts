@@ -93,6 +93,9 @@ describe('the public part of a path', () => {
     ['/d/xK_pQz-LmNvR_tYwB-aZ', '/d/…'],
     ['/reset-password/hunter22', '/reset-password/…'],
     ['/a/token=abc/b', '/a/…'],
+    ['/token/abcde1', '/token/…'],
+    ['/token/abcdeF', '/token/…'],
+    ['/d/zz11zz-yy22yy-xx33xx', '/d/…'],
   ])('of %s is %s', (path, part) => expect(toPublicPart(path, 'uri')).toBe(part));
 
   it.each([
@@ -102,5 +105,7 @@ describe('the public part of a path', () => {
     '/@scope/pkg/logo@2x.png',
     '/blog/2027-01-05-ten-keys-to-success',
     '/wiki/Special:Search',
+    '/token/v2',
+    '/token/refresh',
   ])('is all of %s', (path) => expect(toPublicPart(path, 'uri')).toBe(path));
 });

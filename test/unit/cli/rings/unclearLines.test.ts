@@ -114,10 +114,21 @@ describe('a rewrite', () => {
     ['unknown', `rewrite ^/v1/(.*)$ /$1; ${ROOT}`, '$uri'],
     ['enough', `rewrite ^/v2/(.*)$ /$1; ${ROOT}`, '$uri'],
     ['enough', V1, '$request_uri'],
+    ['unknown', `rewrite ^/v1/(.*)$ /$1?id=7; ${ROOT}`, '$request_uri$arg_id'],
+    ['unknown', `rewrite ^/v1/(.*)$ /$1?id=7; ${ROOT}`, '$request_uri$args'],
+    ['enough', `rewrite ^/v1/(.*)$ /$1?page=7; ${ROOT}`, '$request_uri$arg_id'],
   ])('gives %s for %s with %s', async (verdict, server, key) => {
     const log = [...pages, ...PAGES.map((uri) => nginxLine(`/v1${uri}`))];
     expect((await ask(site(server, '', key), 1_500, log)).verdict).toBe(verdict);
   });
+});
+
+it('takes a rewritten parameter for no key', async () => {
+  const log = PAGES.map((uri, i) => nginxLine(`/v1/a?id=${uri.slice(3)}${i}`));
+  const askWith = async (query: string) =>
+    (await ask(site(`rewrite ^/v1/(.*)$ /$1?${query}; ${ROOT}`, '', '$arg_id'), 1_500, log))
+      .verdict;
+  expect([await askWith('id=7'), await askWith('page=7')]).toEqual(['unknown', 'enough']);
 });
 
 it('aligns HAProxy’s logs by the zones in syslog’s prefix', async () => {

@@ -1,7 +1,7 @@
 /** A doubt about the spread of the requests silences the verdict only if the verdict depends on it. */
 
 import { describe, expect, it } from 'vitest';
-import { ask, CONSISTENT_URI, haproxy, nginx, times } from './askHeadroom';
+import { ask, CONSISTENT_URI, haproxy, nginx, nginxLine, times } from './askHeadroom';
 
 const STICKY = 'balance roundrobin\n cookie S insert';
 const BOUNDED = `${CONSISTENT_URI}\n hash-balance-factor 125`;
@@ -128,4 +128,12 @@ describe('a pool without failover', () => {
       expect((await ask(pool, requests)).lines).toContainEqual(expect.stringMatching(cure));
     }
   });
+});
+
+it('says “No” for a weighted pool only if even its lightest server gets too much', async () => {
+  const pool = nginx(4).replace('10.0.0.1:80 ', '10.0.0.1:80 weight=9');
+  const log = times(3_000, (i) => nginxLine(`/p/${i % 1_000}`));
+  // The heavy server gets three quarters of the requests, and each other one a twelfth.
+  expect((await ask(pool, 2_000, log)).verdict).toBe('unknown');
+  expect((await ask(pool, 20_000, log)).verdict).toBe('overloaded');
 });

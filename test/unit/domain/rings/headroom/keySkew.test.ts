@@ -244,3 +244,11 @@ it(
     expect(counts.enough / counts.pools).toBeGreaterThan(0.7);
   },
 );
+
+it.each([30, 30_000])('gives no verdict for a guessed algorithm at %d requests/s', (requests) => {
+  const rates = { requests, capacity: CAPACITY };
+  const ring = place('ring', listServers(4), HASH_CODE);
+  expect(assessHeadroomSync(ring, { rates, failover: 'certain', isGuess: true })).toMatchObject({
+    verdict: 'unknown',
+  });
+});
