@@ -15,8 +15,8 @@ export const MAIN_FILES = ['nginx.conf', '../nginx.conf', '../../nginx.conf'];
 
 const MAX_FILES = 500;
 const MAX_DEPTH = 4;
-/** A wildcard may match nothing, and the files that come with nginx neither route nor log. */
-const MAY_BE_ABSENT = /[*?[]|(?:^|\/)(?:mime\.types|fastcgi\.conf|[a-z]+_params)$/;
+/** The files that come with nginx neither route nor log. */
+const STOCK_FILE = /(?:^|\/)(?:mime\.types|fastcgi\.conf|[a-z]+_params)$/;
 
 /** Paths have `/`, and start at the folder of the pool's file. Both may reject, as for a missing file. */
 export interface NearbyFiles {
@@ -118,13 +118,15 @@ class Expansion {
       const [name, pattern] = words;
       if (name !== 'include' || pattern === undefined || depth === MAX_DEPTH) continue;
 
-      const included = await this.readMatches(pattern);
+      const folder = await this.findFolder(pattern);
+      const included = folder === undefined ? [] : await this.readMatches(folder, pattern);
       if (depth === 0 && openBlocks === 1 && this.standsForPoolFile(pattern)) {
         included.push(this.file.text);
       }
 
       if (included.length === 0) {
-        if (!MAY_BE_ABSENT.test(pattern)) this.unread.push(pattern);
+        const mayBeEmpty = folder !== undefined && /[*?[]/.test(pattern);
+        if (!mayBeEmpty && !STOCK_FILE.test(pattern)) this.unread.push(pattern);
         continue;
       }
 
@@ -144,25 +146,41 @@ class Expansion {
     return this.matchesByName && !this.hasPoolFile && matchesName(this.file.name, wildcard);
   }
 
-  /** An absolute path is where the files are installed, so only its end can be found below `root`. */
-  private async readMatches(pattern: string): Promise<string[]> {
-    const names = pattern.split('/').filter((name) => name !== '');
-    const wildcard = names.pop() ?? '';
-    if (names.includes('..') || this.count++ > MAX_FILES) return [];
+  /**
+   * Returns the folder of an include's files, from `root`. An absolute path is where the files are
+   * installed, so only its end can be found there.
+   */
+  private async findFolder(pattern: string): Promise<string | undefined> {
+    const names = pattern.split('/').slice(0, -1).filter(Boolean);
+    if (names.includes('..') || this.count++ > MAX_FILES) return undefined;
+    if (!posix.isAbsolute(pattern)) return posix.join(...names);
 
     const installed = names.findLastIndex((name) => name === 'nginx' || name === 'conf');
-    if (posix.isAbsolute(pattern) && installed < 0) return [];
+    if (installed >= 0) return posix.join(...names.slice(installed + 1));
 
-    const inside = posix.isAbsolute(pattern) ? names.slice(installed + 1) : names;
-    const folder = posix.join(this.root, ...inside);
-    const listed = await this.files.list(folder).catch(() => []);
+    for (const end of names.slice(-MAX_DEPTH).map((_, at, last) => posix.join(...last.slice(at)))) {
+      if ((await this.list(end)).length > 0) return end;
+    }
+
+    return undefined;
+  }
+
+  private list(folder: string): Promise<readonly string[]> {
+    return this.files.list(posix.join(this.root, folder)).catch(() => []);
+  }
+
+  private async readMatches(folder: string, pattern: string): Promise<string[]> {
+    const wildcard = posix.basename(pattern);
+    const listed = await this.list(folder);
     const texts: string[] = [];
     for (const name of listed.filter((it) => matchesName(it, wildcard)).sort()) {
       if (this.count++ > MAX_FILES || this.characters > MAX_CHARACTERS) break;
 
-      const text = await this.files.read(posix.join(folder, name)).catch(() => undefined);
+      const text = await this.files
+        .read(posix.join(this.root, folder, name))
+        .catch(() => undefined);
       this.characters += text?.length ?? 0;
-      if (text === undefined) this.unread.push(posix.join(...inside, name));
+      if (text === undefined) this.unread.push(posix.join(folder, name));
       else texts.push(text);
     }
 

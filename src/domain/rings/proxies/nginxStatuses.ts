@@ -8,6 +8,7 @@ const GUARDS = new Map([
   ['limit_req', ['503']],
   ['limit_conn', ['503']],
   ['deny', ['403']],
+  ['internal', ['404']],
   ['auth_basic', ['401']],
   ['auth_request', ['401', '403']],
 ]);

@@ -52,6 +52,11 @@ describe('a request that nginx may have answered as the pool would', () => {
       site(`include /a/ssl.conf; location /static/ { root /www; } ${ROOT}`),
       withHot('/static/a.css'),
     ],
+    [
+      'an internal location’s 404',
+      site(`location /a { internal; ${PASS} } ${ROOT}`),
+      withHot('/a', 404),
+    ],
     ['an unknown module', site(`location /a { echo ok; } ${ROOT}`), withHot('/a')],
   ])('earns no “No” as %s', async (_, pool, log) => {
     const { headroom, code } = await askShares(pool, RATE, log);
@@ -70,6 +75,7 @@ it.each<[string, string, string[]]>([
   ['a folder', `location / { try_files $uri $uri/ /index.html; } ${PAGES_ONLY}`, withHot('/')],
   ['an index', `location / { index index.html; } ${PAGES_ONLY}`, withHot('/blog/')],
   ['a nested location', `location / { ${PASS} location ~ png$ { root /a; } }`, withHot('/a.png')],
+  ['a redirect to a slash', `location /a/ { ${PASS} } ${ROOT}`, withHot('/a', 301)],
   ['a preflight', `location / { ${PREFLIGHT} }`, withHot('/a', 204, 'OPTIONS')],
   [
     'a preflight in a named location',
@@ -92,11 +98,39 @@ it.each<[string, number, string, string?]>([
   ['a limit’s error page', 429, `error_page 503 =429 /busy.html; limit_req zone=z; ${ROOT}`],
   ['a rewrite to a URL', 302, ROOT, 'server { rewrite ^(.*)$ https://a.example$1; }'],
   ['the default limit of a body', 413, ROOT],
+  ['the default limit of a header', 400, ROOT],
 ])('takes %s for a refusal', async (_, status, server, http) => {
   const answer = await ask(site(server, http), RATE, withHot('/a', status));
   expect(answer.lines[0]).toContain('? Only if refusals');
   expect(answer.lines.at(-1)).toContain('It leaves out 600 that the proxy seems to have refused');
 });
+
+describe('a request that an error page can send to the pool', () => {
+  const APP = `location @app { ${PASS} } location /static/ { root /www; } ${ROOT}`;
+
+  it('counts if its status isn’t the one that its method gets', async () => {
+    const writes = `location /a { error_page 418 = @app; if ($request_method = POST) { return 418; } }`;
+    const answer = await ask(site(`${writes} ${APP}`), RATE, withHot('/a', 201, 'POST'));
+    expect(answer.verdict).toBe('overloaded');
+  });
+
+  it('earns no “Yes” if another upstream falls back to the pool', async () => {
+    const other = 'location /a { proxy_pass http://10.1.0.1; error_page 502 504 = @app; }';
+    expect((await ask(site(`${other} ${APP}`), RATE, withHot('/a'))).verdict).toBe('unknown');
+  });
+});
+
+it.each(['proxy_pass http://localhost:3000', 'fastcgi_pass unix:/run/php.sock'])(
+  'goes by the locations for a logged address that only %s can have led to',
+  async (pass) => {
+    const format = `log_format m '"$request" $status $upstream_addr'; access_log a.log m;`;
+    const pool = site(`location /o { ${pass}; } ${ROOT}`, format);
+    const other = pass.includes('unix') ? 'unix:/run/php.sock' : '127.0.0.1:3000';
+    const log = times(600, () => `"GET /o HTTP/1.1" 200 ${other}\n`);
+    const answer = await ask(pool, RATE, [...log, '"GET /p HTTP/1.1" 200 10.0.0.1:80\n']);
+    expect(answer.lines.at(-1)).toContain('It leaves out 600 that didn’t reach the pool.');
+  },
+);
 
 describe('an ordinary log', () => {
   const noise = [

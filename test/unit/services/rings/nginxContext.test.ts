@@ -7,8 +7,8 @@ const POOL = 'upstream web { ip_hash; server 10.0.0.1; }\n';
 const FORMAT = `log_format own '$status $remote_addr';`;
 const main = (http: string): string => `events {}\nhttp {\n${http}\n}\n`;
 
-/** Returns the formats for the pool in the first file. */
-async function listFormats(files: Record<string, string>): Promise<string[] | undefined> {
+/** Returns what is known about the log of the pool in the first file. */
+async function readLog(files: Record<string, string>) {
   const [path = '', text = ''] = Object.entries(files)[0] ?? [];
   const [pool] = readPools(text, path);
   if (!pool || 'reason' in pool) throw new Error('The file has no pool.');
@@ -28,8 +28,19 @@ async function listFormats(files: Record<string, string>): Promise<string[] | un
       },
     },
   );
-  return log?.formats.map((format) => format.text);
+  return log;
 }
+
+const listFormats = async (files: Record<string, string>) =>
+  (await readLog(files))?.formats.map((format) => format.text);
+
+it.each([
+  ['/srv/sites/*.conf', '/srv/sites/*.conf'],
+  ['/etc/nginx/conf.d/*.conf', undefined],
+])('knows whether the files of %s are missing or only elsewhere', async (pattern, unread) => {
+  const log = await readLog({ 'nginx.conf': main(`include ${pattern}; ${POOL}`) });
+  expect(log?.unreadFile).toBe(unread);
+});
 
 it.each<Record<string, string>>([
   { 'conf.d/web.conf': POOL, 'nginx.conf': main(`${FORMAT} include conf.d/*.conf;`) },
@@ -37,6 +48,11 @@ it.each<Record<string, string>>([
   {
     'sites-available/web': POOL,
     'nginx.conf': main('include /etc/nginx/conf.d/*.conf; include /etc/nginx/sites-enabled/*;'),
+    'conf.d/log.conf': FORMAT,
+  },
+  {
+    'sites/web': POOL,
+    'nginx.conf': main('include /etc/openresty/conf.d/*; include /etc/openresty/sites/*;'),
     'conf.d/log.conf': FORMAT,
   },
   { 'nginx.conf': main(`include log.conf; ${POOL}`), 'log.conf': `${FORMAT} include none.conf;` },
