@@ -1,4 +1,4 @@
-import { isSecretName } from './secrets';
+import { isSecretName, OPAQUE_NAME } from './secrets';
 import { hasSecretLabel } from './secretValue';
 
 /** A longer line may hold several settings, and is too long to check. */
@@ -9,8 +9,6 @@ const SETTING = /^["']?([\p{L}\d_.-]{1,100})["']?[ \t]*[=:][ \t]*(?!=)/u;
 const SECTION = /^\[+([\w .-]+)\]+$/;
 const COMMENT = /^(?:[#;!]|\/\/|---$)/;
 const BRACKETS = /^[{}[\], ]*$/;
-/** These say nothing about what they hold, or hold the passwords of accounts. */
-const OPAQUE_NAME = /(?:value|(?<![a-z])val|users)s?$/i;
 
 const isOrdinaryName = (name: string): boolean => !isSecretName(name) && !OPAQUE_NAME.test(name);
 

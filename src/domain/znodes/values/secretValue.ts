@@ -14,13 +14,16 @@ const MAX_UNPACKED_BYTES = 8 << 20;
  * The value may be a list or a map, and may start on the next line.
  */
 const SETTING =
-  /(?<![\p{L}\d_.-])([\p{L}\d_.-]{1,100})["']?[ \t]{0,40}(?=[=:][ \t]{0,40}(?:["']?[^\s"'{[]|[{[]\s{0,100}[^\s}\]]|\r?\n[ \t-]))/gu;
+  /(?<![\p{L}\d_.-])([\p{L}\d_.-]{1,100})\\?["']?[ \t]{0,40}(?=[=:][ \t]{0,40}(?:["']?[^\s"'{[]|[{[]\s{0,100}[^\s}\]]|\r?\n[ \t-]))/gu;
 /** Captures the name of an XML element that has text. Solr's `uniqueKey` only names a field. */
-const ELEMENT = /<(?!uniqueKey>)([\w.:-]{1,100})>\s{0,100}[^\s<]/g;
+const ELEMENT = /<(?!uniqueKey>)([\w.:-]{1,100})>\s{0,100}(?:[^\s<]|<!\[CDATA)/g;
+/** Captures a name that only a space separates from its value, as in `requirepass x` or `--password x`. */
+const SPACED = /(?<=^|[ \t]--)([a-z][\w.-]{0,100})(?:(?<=--\S+) [^\s-]| \S+\r?$)/gim;
 /** Captures the value of a field that names another, as in `"name": "DB_PASSWORD"` or `<name>`. */
 const LABEL = /(?<![a-z])(?:name|key)["']?[ \t]{0,40}[=:>]\s{0,100}["']?([\p{L}\d_.-]{1,200})/giu;
-/** A key in PEM form, a JSON Web Token, or a URL with a password. */
-const KEY_OR_LOGIN = /PRIVATE KEY-----|\.eyJ[\w-]{8}|:\/\/[^\s:/@]{0,100}:[^\s/@]{1,200}@/;
+/** A key in PEM form, a JSON Web Token, or a password in a URL or in an address for Go or Oracle. */
+const KEY_OR_LOGIN =
+  /PRIVATE KEY-----|\.eyJ[\w-]{8}|:\/\/[^\s:/@]{0,100}:[^\s/@]{1,200}@|\w:[^\s/@:]{1,200}@tcp\(|:(?:thin|oci):\w{1,100}\//;
 
 /**
  * Whether a znode probably holds a credential, in its value or in its name. It takes linear time.
@@ -52,7 +55,7 @@ export function holdsSecretText(text: string): boolean {
 
   const rest = dropDatabaseSwitches(text);
   if (KEY_OR_LOGIN.test(rest) || hasUnnamedSecret(rest)) return true;
-  return [SETTING, ELEMENT, LABEL].some((pattern) => capturesSecretName(pattern, rest));
+  return [SETTING, SPACED, ELEMENT, LABEL].some((pattern) => capturesSecretName(pattern, rest));
 }
 
 /** Whether a secret's name is the value of a field, so that any other field may be the secret. */

@@ -6,7 +6,7 @@ import { isPublicAcl, type AclEntry } from '../../../domain/znodes/acl';
 import { displayName } from '../../../domain/znodes/displayName';
 import type { ZPath } from '../../../domain/znodes/path';
 import { decodeText } from '../../../domain/znodes/text';
-import { isSecretName, isSecretText } from '../../../domain/znodes/values/secrets';
+import { isSecretName, isSecretText, OPAQUE_NAME } from '../../../domain/znodes/values/secrets';
 import { formatShortValue } from '../../../domain/znodes/values/shortValue';
 import { readFields, type ValueFields } from './valueFields';
 
@@ -178,17 +178,22 @@ function describeField(key: string, before: ValueFields, after: ValueFields): st
   return l10n.t('{0} changed', name);
 }
 
-function formatField({ fields, hasAccounts }: ValueFields, key: string): string | undefined {
+function formatField({ fields }: ValueFields, key: string): string | undefined {
   const value = fields.get(key);
   if (value === undefined) return l10n.t('(not set)');
 
-  if (hasAccounts && /^users\./i.test(key)) return undefined;
+  // A map of users, as in a `shiro.ini`, has their passwords.
+  if (/(?:^|\.)users\.[^.]+$/i.test(key)) return undefined;
 
   // In `{"name": "DB_PASSWORD", "value": "x"}` and `["--password", "x"]`, a neighbor is the label.
   const parentOf = (name: string): string =>
     name.slice(0, Math.max(0, name.lastIndexOf('.'), name.lastIndexOf('[')));
+  // A field such as `spec.value` says nothing about what it holds, so any other field may label it.
+  const isOpaque = OPAQUE_NAME.test(key);
   const isLabel = ([other, text]: [string, string]): boolean =>
-    parentOf(other) === parentOf(key) && /^[\w .-]{1,64}$/.test(text) && isSecretName(text);
+    (isOpaque
+      ? text.length <= MAX_CHECKED_LENGTH
+      : parentOf(other) === parentOf(key) && /^[\w .-]{1,64}$/.test(text)) && isSecretName(text);
   if (isSecretName(key) || [...fields].some(isLabel)) return undefined;
   return value === '' ? l10n.t('(empty value)') : formatShortValue(encodeUtf8(value));
 }

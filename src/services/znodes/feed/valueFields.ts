@@ -6,7 +6,6 @@ import { decodeUtf8 } from '../../../domain/common/textCoding';
 import { guessLanguage } from '../../../domain/znodes/language';
 import { baseName, type ZPath } from '../../../domain/znodes/path';
 import { guessLayer } from '../../../domain/znodes/values/layers';
-import { hasAccounts } from '../../../domain/znodes/values/secrets';
 import { MAX_REGISTRATION_BYTES } from '../../../domain/znodes/values/shortValue';
 import { decodeForReading } from '../results/decodeForReading';
 import { listTypedValues } from '../subtree/configFiles';
@@ -18,8 +17,6 @@ export interface ValueFields {
   readonly fields: FieldValues;
   /** The keys and the other lines in their order, for the formats in which that can matter. */
   readonly outline: readonly string[];
-  /** Whether the fields below `users` are passwords, as in a `shiro.ini`. */
-  readonly hasAccounts?: boolean;
 }
 
 type Entry = readonly [key: string, value: string];
@@ -87,7 +84,7 @@ function readLines(lines: readonly string[]): ValueFields | undefined {
   // A comment may be a directive, such as MySQL's `!include`.
   const fields = numberRepeats(entries);
   const outline = [...fields.keys(), ...others.filter((line) => line.trim() !== '')];
-  return { fields, outline, hasAccounts: hasAccounts(lines.join('\n')) };
+  return { fields, outline };
 }
 
 /** Reads the output of `formatProtobuf`. */

@@ -43,6 +43,12 @@ it.each([
   'api-keys:\n- Zq7',
   '{"tokens": ["Zq7"]}',
   'db.psw=Zq7',
+  'requirepass Zq7',
+  'cmd=mysql -uroot --password Zq7',
+  'url=jdbc:oracle:thin:scott/Zq7@db:1521:x',
+  'conn=root:Zq7@tcp(db:3306)/shop',
+  '<password><![CDATA[Zq7]]></password>',
+  JSON.stringify({ conf: JSON.stringify({ password: 'Zq7' }) }),
   '[users]\nadmin = Zq7, admin',
   'https://hooks.slack.com/services/T000/B000/Zq7',
   String.raw`"https:\/\/hooks.slack.com\/services\/T000\/B000\/Zq7"`,
@@ -69,7 +75,7 @@ it.each([
 });
 
 // In quadratic time, each would take minutes.
-it.each(['a', ' ', '\n', '://', 'name ', 'jdbc:', '<a', '[users]\n'])(
+it.each(['a', ' ', '\n', '://', 'name ', 'jdbc:', '<a', '[users]\n', ' --a', 'a:'])(
   'judges a megabyte of %j in linear time',
   (unit) => {
     const data = Buffer.alloc(1 << 20, unit);

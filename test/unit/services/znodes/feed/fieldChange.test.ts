@@ -109,6 +109,10 @@ it.each([
   ['a=1\ndb.password=x', 'a=1\n', ['db.password removed']],
   ['a=1\ndb.password=x', 'a=1\ndb.password=', ['db.password emptied']],
   ['[users]\nann=Zq7, admin', '[users]\nann=Zq8, admin', ['users.ann changed']],
+  ['{"users":{"ann":"a"}}', '{"users":{"ann":"b"}}', ['users.ann changed']],
+  ['{"name":"/db/password","value":"a"}', '{"name":"/db/password","value":"b"}', ['value changed']],
+  ['id: db:token\nspec:\n  value: a', 'id: db:token\nspec:\n  value: b', ['spec.value changed']],
+  ['{"name":"/db/pool","value":5}', '{"name":"/db/pool","value":6}', ['value: 5 → 6']],
 ])('leaves out no difference between %j and %j', (before, after, expected) => {
   const values = [Buffer.from(before), Buffer.from(after)] as const;
   expect(listTransitions('/app/db', OPEN_ACL, ...values)).toEqual(expected);
