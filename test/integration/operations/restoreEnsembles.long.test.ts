@@ -42,7 +42,7 @@ async function findLaterWrites(steps: string, logDirs: readonly string[]): Promi
   return logDirs.map((logDir) => {
     const line = command.replace('zkTxnLogToolkit.sh LOG', `${tool} "$(ls -t log.* | head -n 1)"`);
     const printed = execSync(line, { cwd: join(logDir, 'version-2'), stdio: 'pipe' }).toString();
-    const [, zxid = ''] = /^ ?zxid (0x\w+)\n$/.exec(printed) ?? expect.fail(printed);
+    const [, zxid = ''] = /^ ?zxid (0x\w+)\nEOF reached\n$/.exec(printed) ?? expect.fail(printed);
     return BigInt(zxid) > BigInt(limit);
   });
 }

@@ -43,6 +43,7 @@ it.each([
   ['one server', ['server-1']],
   ['two backups of one server', ['server-1', 'older-1']],
   ['two dataDirs, but only one dataLogDir', ['split-1', 'split-1/logs', 'split-2']],
+  ['one dataLogDir that is named twice', ['split-1', 'split-2', 'split-1/logs', 'split-1/logs/']],
   ['one server, with and without a dataLogDir', ['server-1', 'split-1', 'split-1/logs']],
 ])('finds too few logs in %s', async (_, names) => {
   expect(await find(names)).toEqual({ found: 1, needed: 2, lacksId: false });
