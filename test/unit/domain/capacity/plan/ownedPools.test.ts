@@ -20,6 +20,21 @@ function answerFor(plan: object) {
   return { ...evaluated, ...describeAnswer(evaluated), text };
 }
 
+it('gives servers that are listed by address the verdict of servers that are counted', () => {
+  const uses = { database: { datasetBytes: 1.5e12, readsPerSecond: 2000, writesPerSecond: 2000 } };
+  const type = { cores: 16, diskBytes: 2e12 };
+  const serverAddresses = ['a:1', 'b:1', 'c:1', 'd:1', 'e:1'];
+  expect(answerFor({ uses, pool: { serverAddresses, instanceTypes: [type] } }).headline).toBe(
+    answerFor({ uses, pool: { instanceTypes: [{ ...type, count: 5 }] } }).headline,
+  );
+});
+
+it('asks for the cores of the servers that the user has', () => {
+  const cache = { getsPerSecond: 60_000, setsPerSecond: 6_000, items: 1e7, itemBytes: 1200 };
+  const pool = { instanceTypes: [{ count: 4, memoryBytes: 8 * GIB }] };
+  expect(() => inputOf({ uses: { cache }, pool })).toThrow('number of cores');
+});
+
 describe('too few servers for the spares or the copies', () => {
   const pool = { instanceTypes: [{ count: 1, cores: 4, memoryBytes: 16 * GIB, diskBytes: 1e12 }] };
 
