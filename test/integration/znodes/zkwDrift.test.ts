@@ -103,6 +103,28 @@ it('keeps an excluded znode, and its parent, from an import that deletes', async
   expect(await kazoo.children(`${top}/new`)).toEqual(['key']);
 });
 
+it('takes a relative path as relative, even if it starts with the subtree’s name', async () => {
+  const top = `/app${subtrees++}`;
+  await kazoo.create(`${top}/key`, 'outer', { makepath: true });
+  await kazoo.create(`${top}${top}/key`, 'inner', { makepath: true });
+  const { stdout } = await zkwInProcess(['export', host, top, '--exclude', `${top.slice(1)}/key`]);
+  expect([stdout.includes('outer'), stdout.includes('inner')]).toEqual([true, false]);
+});
+
+it('names a skipped znode that has a password in its name, until its parent is excluded', async () => {
+  const top = `/app${subtrees++}`;
+  const name = encodeURIComponent('redis://ann:hunter2@db:6379/cache');
+  await kazoo.create(`${top}/providers/${name}`, '', { makepath: true, ephemeral: true });
+  const exportWith = (...flags: string[]) => zkwInProcess(['export', host, top, ...flags]);
+  for (const flags of [[], ['--exclude', `providers/${name}`]]) {
+    const { stderr } = await exportWith(...flags);
+    expect(stderr).toMatch(/likely secrets: 1 .*exclude its parent/s);
+    expect(stderr).not.toContain('hunter2');
+  }
+
+  expect(JSON.stringify(await exportWith('--exclude', 'providers'))).not.toMatch(/hunter2|secrets/);
+});
+
 it.each(['tokn', '/', ''])('exports nothing with --exclude “%s”', async (path) => {
   const result = await zkwInProcess(['export', host, await createApp(), '--exclude', path]);
   expect(result).toMatchObject({ code: 2, stdout: '' });

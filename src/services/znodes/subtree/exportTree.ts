@@ -142,7 +142,12 @@ async function* exportedZnodes(
   const tops = new Set<ZPath | undefined>(excluded.map((path) => rebasePath(path, ROOT, top)));
   const isExcluded = (path: ZPath): boolean => tops.size > 0 && tops.has(parentPath(path));
   for await (const znode of liveTree(client, top, { ...options, isExcluded })) {
-    if (excluded.includes(znode.path)) {
+    const path = rebasePath(znode.path, ROOT, top);
+    const isLeftOut = excluded.includes(znode.path);
+    // An export has the names of the znodes that it skips, too.
+    const data = (!isLeftOut && !znode.isEphemeral && znode.data) || new Uint8Array();
+    if (holdsLikelySecret(chroot + path, data, zlibCodecs)) summary.secrets.add(path);
+    if (isLeftOut) {
       yield skippedZnode(znode.path, znode.isEphemeral);
       continue;
     }
@@ -159,9 +164,7 @@ async function* exportedZnodes(
       continue;
     }
 
-    const path = rebasePath(znode.path, ROOT, top);
     summary.znodes++;
-    if (holdsLikelySecret(chroot + path, znode.data, zlibCodecs)) summary.secrets.add(path);
     if (!znode.acl?.some(({ scheme }) => scheme === 'digest')) {
       yield znode;
       continue;

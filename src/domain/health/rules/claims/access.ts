@@ -207,7 +207,7 @@ export const doubtedList = (): Judgment =>
   unproven(
     l10n.t('The leader shows another member list, which may only be an old one from its snapshot.'),
     l10n.t(
-      'A change of members may be unfinished: compare the servers’ server.N lines. If they agree, restart the leader while the others hold a quorum.',
+      'A change of members may be unfinished: compare the servers’ server.N lines. If they agree, restart the leader by hand while the others hold a quorum. Allowing conf also settles it.',
     ),
   );
 
