@@ -111,6 +111,7 @@ export class HealthController implements Disposable {
   private unusedSince: number | undefined;
   /** The time of the last sample before a pause. It proves nothing about the present. */
   private staleAt: number | undefined;
+  private rolloutResult: 'notShown' | 'shown' | 'outdated' = 'notShown';
 
   constructor(private readonly context: HealthControllerContext) {
     this.scan = new PageScan(context.scan, () => this.postStep(undefined));
@@ -282,7 +283,7 @@ export class HealthController implements Disposable {
       connection,
       hasServers,
       scan: scan.state,
-      rollout: rollout?.ending === 'done' && isVoterOut(current) ? undefined : rollout,
+      rollout: this.chooseRollout(rollout, current),
       tiles: buildTiles(source?.sampler.readings ?? [], findings),
       claims: report.claims ?? [],
       findings,
@@ -292,6 +293,19 @@ export class HealthController implements Disposable {
       markers,
       percentiles: tabulatePercentiles(latest?.sample),
     };
+  }
+
+  /** A complete rollout's green result fills the page, so a later outage takes its place for good. */
+  private chooseRollout(rollout: HealthStatus['rollout'], current: Reading | undefined) {
+    if (rollout?.ending !== 'done') {
+      this.rolloutResult = 'notShown';
+      return rollout;
+    }
+
+    const isOut = isVoterOut(current);
+    if (this.rolloutResult === 'notShown' && !isOut) this.rolloutResult = 'shown';
+    else if (this.rolloutResult === 'shown' && isOut) this.rolloutResult = 'outdated';
+    return this.rolloutResult === 'shown' ? rollout : undefined;
   }
 
   /** Merges the reports on the servers and the znodes, and decides whether they allow a verdict. */
@@ -404,7 +418,6 @@ function isRolling(rollout: HealthStatus['rollout']): boolean {
   return rollout !== undefined && rollout.ending === undefined;
 }
 
-/** A complete rollout's green result fills the page, so it must give way to a later outage. */
 function isVoterOut(current: Reading | undefined): boolean {
   const model = current && modelEnsemble(current.sample);
   return model !== undefined && (!model.hasQuorum || missingVoters(model).length > 0);
