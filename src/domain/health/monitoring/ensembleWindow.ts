@@ -24,7 +24,7 @@ export interface EnsembleWindow {
    */
   readonly writes: number | undefined;
   readonly writeCount: number | undefined;
-  /** Total read rate of the responding servers, excluding pings. */
+  /** Total read rate of the responding servers, excluding pings. Undefined unless all count them. */
   readonly reads: number | undefined;
   /** Whether a different server is now the leader. */
   readonly leaderChanged: boolean;
@@ -62,6 +62,10 @@ export function ensembleWindow(
   const first = findLeader(before);
   const second = findLeader(after);
   const transactions = transactionsBetween(before, after);
+  const hasUncountedReads = after.members.some((member) => {
+    const own = sampleOf(member);
+    return own !== undefined && own.totals.reads === undefined;
+  });
 
   return {
     from: before.at,
@@ -69,7 +73,9 @@ export function ensembleWindow(
     servers,
     writes: transactions === undefined ? undefined : transactions.count / transactions.seconds,
     writeCount: transactions?.count,
-    reads: sumKnown([...servers.values()].map(({ reads }) => reads)),
+    reads: hasUncountedReads
+      ? undefined
+      : sumKnown([...servers.values()].map(({ reads }) => reads)),
     leaderChanged: first !== undefined && second !== undefined && first !== second,
     epochChanged: epochChanged(before, after),
   };

@@ -68,7 +68,8 @@ const SERVER_RULES: Rules<JudgedObservations> = {
   ...claimRule('all-present', { isOutage: true, isRolloutEffect: true }),
   ...claimRule('serving', { isOutage: true, isRolloutEffect: true }),
   'errors-rising': errorsRising,
-  'session-storm': sessionStorm,
+  // A rollout opens several sessions on each server before a step.
+  'session-storm': withTraits(sessionStorm, { isRolloutEffect: true }),
   overloaded: withTraits(overloaded, { isCause: true, harm: 'certain', tile: 'latency' }),
   'large-child-list': withTraits(largeListReply, { needsScan: true }),
   'large-value': withTraits(largeValueReply, { needsScan: true }),

@@ -2,7 +2,7 @@ import { abortable } from '../../../base/async';
 import * as l10n from '../../../base/l10n';
 import { isQuorumHidden } from '../../../domain/health/monitoring/coverage';
 import { modelEnsemble } from '../../../domain/health/monitoring/ensembleModel';
-import { isSimulated, selfReportOf } from '../../../domain/health/monitoring/ensembleSample';
+import { assumeLeaderList } from '../../../domain/health/rules/claims/access';
 import { advance, firstPhase } from '../../../domain/operations/rollout/advance';
 import { describeStayingProblems } from '../../../domain/operations/rollout/healthWarnings';
 import type { RolloutPreview } from '../../../domain/operations/rollout/progress';
@@ -81,7 +81,7 @@ export async function previewRollout(
     warnings,
     lackOfRoom,
     assumptions:
-      'reasons' in decision ? [] : [...assumptions, ...assumeLeaderList(reader, remaining)],
+      'reasons' in decision ? [] : [...assumptions, ...assumeForSteps(reader, remaining)],
     needsAddresses: judged === 'unknown' && (!!sharedAddressProblem || isQuorumHidden(model)),
     explanation: [lock?.text ?? [], reasons, warnings].flat(),
     verdict:
@@ -89,15 +89,9 @@ export async function previewRollout(
   };
 }
 
-/** A server that has led since its start shows its snapshot's list, and not that of its `zoo.cfg`. */
-function assumeLeaderList({ observer }: PhaseReader, steps: readonly RolloutStep[]): string[] {
-  const isUnverified = selfReportOf(observer.model.leader)?.isListVerified === false;
-  if (steps.length === 0 || !isUnverified || isSimulated(observer.samples.at(-1))) return [];
-  return [
-    l10n.t(
-      'This assumes that the leader has the same server.N lines as the others. Only conf or the AdminServer would confirm that.',
-    ),
-  ];
+function assumeForSteps({ observer }: PhaseReader, steps: readonly RolloutStep[]): string[] {
+  const assumption = assumeLeaderList(observer.model, observer.samples);
+  return assumption && steps.length > 0 ? [assumption] : [];
 }
 
 /**

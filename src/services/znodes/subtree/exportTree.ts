@@ -145,7 +145,7 @@ async function* exportedZnodes(
     const path = rebasePath(znode.path, ROOT, top);
     const isLeftOut = excluded.includes(znode.path);
     // An export has the names of the znodes that it skips, too.
-    const data = (!isLeftOut && !znode.isEphemeral && znode.data) || new Uint8Array();
+    const data = (isLeftOut || znode.isEphemeral ? undefined : znode.data) ?? new Uint8Array();
     if (holdsLikelySecret(chroot + path, data, zlibCodecs)) summary.secrets.add(path);
     if (isLeftOut) {
       yield skippedZnode(znode.path, znode.isEphemeral);

@@ -5,7 +5,14 @@ import type { RuleFinding } from '../../../findings/rule';
 import { nameUnchecked } from '../../monitoring/coverage';
 import { zxidOf } from '../../monitoring/disagreements';
 import { type EnsembleModel, presenceOf } from '../../monitoring/ensembleModel';
-import { type MemberSample, roleOf, sampleOf, selfReportOf } from '../../monitoring/ensembleSample';
+import {
+  type EnsembleSample,
+  isSimulated,
+  type MemberSample,
+  roleOf,
+  sampleOf,
+  selfReportOf,
+} from '../../monitoring/ensembleSample';
 import { listAddresses, memberAddresses, nameServers } from '../../monitoring/serverNames';
 import { readLogStep } from '../server/quorum';
 import { type Judgment, inaccessible, unproven, unsettled } from './judgment';
@@ -200,6 +207,18 @@ function findWithheld(servers: readonly MemberSample[]): Judgment | undefined {
     ),
     l10n.t('List every server in the connect string.'),
   );
+}
+
+/** A server that has led since its start shows its snapshot's list, and not that of its `zoo.cfg`. */
+export function assumeLeaderList(
+  { leader }: EnsembleModel,
+  samples: readonly EnsembleSample[],
+): string | undefined {
+  return selfReportOf(leader)?.isListVerified === false && !isSimulated(samples.at(-1))
+    ? l10n.t(
+        'This assumes that the leader has the same server.N lines as the others. Only conf or the AdminServer would confirm that.',
+      )
+    : undefined;
 }
 
 /** An unknown judgment because only the leader shows another member list. */

@@ -19,6 +19,7 @@ import {
 } from '../../monitoring/unfinishedChange';
 import { spanOf, trailingSamples } from '../server/history';
 import {
+  assumeLeaderList,
   clientServers,
   doubtedList,
   findAbsent,
@@ -108,7 +109,10 @@ export function judgeOneEnsemble({ samples, model }: ClaimInput): Judgment {
           'The member lists agree. The only voter that serves no clients, {0}, must lead.',
           name,
         )
-      : l10n.t('The member lists agree, and the only leader is {0}.', name),
+      : sentences(
+          l10n.t('The member lists agree, and the only leader is {0}.', name),
+          assumeLeaderList(model, samples),
+        ),
   );
 }
 

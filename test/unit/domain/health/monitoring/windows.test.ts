@@ -169,6 +169,20 @@ describe('ensembleWindow', () => {
     ]);
   });
 
+  it('has no total of reads if a server doesn’t count its own', () => {
+    const readsWith = (hasMetrics: boolean) => {
+      const [before, after] = [0, 10_000].map((time) => {
+        const counted = { values: { cnt_readlatency: time, sum_readlatency: 0, uptime: time + 1 } };
+        const sample = at(time, zxid(2n, 1n));
+        const second = answered('s2', 'follower', { sample, ...(hasMetrics && counted) });
+        return ensembleAt(time, answered('s1', 'leader', { sample, ...counted }), second);
+      });
+      return before && after && ensembleWindow(before, after).reads;
+    };
+
+    expect([readsWith(true), readsWith(false)]).toEqual([2_000, undefined]);
+  });
+
   it('reports a leader change and leaves the write rate undefined', () => {
     const before = ensembleAt(
       0,

@@ -56,6 +56,11 @@ describe('"One ensemble"', () => {
   const withheld = { list: undefined, isWithheld: true };
   judges('one-ensemble', [
     ['a whole ensemble', whole, agreed],
+    [
+      'a leader whose list can’t be confirmed',
+      only(1, { session: { isListVerified: false } }),
+      `${agreed} This assumes that the leader has the same server.N lines as the others. Only conf or the AdminServer would confirm that.`,
+    ],
     ['no response', down, 'unknown: Refused. Refused. Refused. Read the log of servers 1, 2, 3.'],
     ['no leader', leaderless, NO_LEADER],
     [
