@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { messageOf } from '../../../base/assert';
 import * as l10n from '../../../base/l10n';
+import { sentences } from '../../../domain/common/joinText';
 import { shortenHost } from '../../../domain/health/monitoring/serverNames';
 import { isPlainHost } from '../../../domain/operations/balance/closeCommand';
 import type {
@@ -143,7 +144,11 @@ export class RolloutRun implements ShownRollout {
     if (this.abort.signal.aborted || isHealthVisible()) return;
     ui.notify({
       severity: this.tone === 'warning' ? 'warning' : 'info',
-      message: title,
+      // Someone may be about to take a step that has just been withdrawn.
+      message:
+        ending === 'stopped' && explanation[0]
+          ? sentences(l10n.t('{0}.', title), explanation[0])
+          : title,
       actions: [
         { label: showHealth.title, command: showHealth.command, argument: { connectionId } },
       ],

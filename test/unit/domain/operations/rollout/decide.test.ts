@@ -323,7 +323,10 @@ it.each([
   const state = parseState('synced vvv, synced vvv, leading vvv, down');
   expect(decideStep({ samples, state, goal, startable: undefined })).toEqual({
     kind: 'unknown',
-    reasons: ['A change of members needs conf and mntr, or the AdminServer, on server 1.'],
+    reasons: [
+      'A change of members needs conf and mntr, or the AdminServer, on server 1.',
+      expect.stringContaining('restart a new server by hand'),
+    ],
   });
 });
 
