@@ -45,6 +45,13 @@ it('prints what moves and a diff, and leaves the file alone', async () => {
   expect(applyPatch(text, stdout)).toBe((await edit(text, '--remove s1')).text);
 });
 
+it('keeps a password out of the diff, which still applies', async () => {
+  const text = twemproxy('  redis: true\n  redis_auth: hunter2\n');
+  const { stdout } = await edit(text, '--remove 10.0.0.1:11211', []);
+  expect(stdout).not.toContain('hunter2');
+  expect(applyPatch(text, stdout)).toBe(text.replace(/.*rack 1\n/, ''));
+});
+
 it('applies --limit to both of HAProxy’s rings, unless the release is stated', async () => {
   const remove = (options: string) => edit(haproxy(8), `--remove s2 ${options}`);
   const measure = async (release: string): Promise<number> => {
@@ -86,6 +93,13 @@ describe.each([
       haproxy(3),
       's1 10.0.0.1',
       's9 10.0.0.9',
+    ],
+    [
+      'gives a replacement the old weight',
+      '--remove s2 --add a:80 --name s9',
+      haproxy(3, (n) => `weight ${n === 2 ? 200 : 100}`),
+      's2 10.0.0.2:80',
+      's9 a:80',
     ],
     [
       'gives a replacement the old ID',
