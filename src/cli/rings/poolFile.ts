@@ -28,7 +28,7 @@ export async function savePoolFile(file: string, original: string, edited: strin
       throw new UserError(l10n.t('nothing was saved, because {0} is a pipe or a device', file));
     }
 
-    await withLockFile(await realpath(file), async () => {
+    await withLockFile(await realpath(file), describeBusy, async () => {
       if ((await readPoolFile(file)) !== original) {
         throw new UserError(
           l10n.t('nothing was saved, because {0} has changed since it was read; try again', file),
@@ -41,3 +41,9 @@ export async function savePoolFile(file: string, original: string, edited: strin
     throw error instanceof UserError ? error : explainWriteError(file, error);
   }
 }
+
+const describeBusy = (lock: string): string =>
+  l10n.t(
+    'nothing was saved, because another zkw is saving this file; try again, or delete {0} if none is running',
+    lock,
+  );

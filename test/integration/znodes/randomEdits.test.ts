@@ -216,6 +216,7 @@ test(
       list: (id) => files.list(id),
       read: (id) => files.read(id),
       remove: (id) => files.remove(id),
+      undoAlone: (id, task) => files.undoAlone(id, task),
       begin: async (change) => {
         const writer = await files.begin(change);
         last.record = writer?.id ?? '';

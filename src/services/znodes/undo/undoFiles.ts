@@ -14,6 +14,7 @@ import type { ZkClient } from '../../../zk/api/client';
 import { canonicalAddress, chrootOf } from '../../../zk/api/connectString';
 import { isForwardable, type Route, sharesServer } from '../../../zk/api/sharesServer';
 import type { ConnectionRoute } from '../../../zk/sessions';
+import { withLockFile } from '../../files/privateFile';
 import type {
   AfterImage,
   BeforeImage,
@@ -214,6 +215,15 @@ export class UndoFiles implements UndoStore {
     await rm(this.fileOf(id), { force: true }).catch((error: unknown) =>
       this.options.log.error(`undo: ${id} cannot be removed`, error),
     );
+  }
+
+  undoAlone<T>(id: string, undo: () => Promise<T>): Promise<T> {
+    const describeBusy = (lock: string): string =>
+      l10n.t(
+        'This change is already being undone. Wait for that to end, or delete {0} if no undo is running.',
+        lock,
+      );
+    return withLockFile(this.fileOf(id), describeBusy, undo);
   }
 
   private async prepareFolder(): Promise<void> {

@@ -60,10 +60,14 @@ export function adviseOnPastEdit(refused: PastEditPlan['refused'], howToCopy: st
   const advice = l10n.t(
     'If that later deletion was a mistake too, or your own cleanup, undo it first.',
   );
+  const checkAcl = l10n.t(
+    'A znode that was created again has a new ACL. If its value was protected, restore the ACL before you write the value.',
+  );
   return [
     ...(isDeletedSince ? [advice] : []),
     ...adviseOnSkipped(refused),
     ...(isWrittenSince ? [howToCopy] : []),
+    ...(refused.some(({ why }) => why === 'exists') ? [checkAcl] : []),
   ];
 }
 
