@@ -52,6 +52,20 @@ it('keeps a password out of the diff, which still applies', async () => {
   expect(applyPatch(text, stdout)).toBe(text.replace(/.*rack 1\n/, ''));
 });
 
+it('masks a password right beside the edit, because git misplaces a hunk without context', async () => {
+  const text = haproxy(2, undefined, '  stats auth admin:hunter2\n');
+  const { stdout } = await edit(text, '--add a:80 --name s9', []);
+  expect(stdout).toContain(
+    '\n   server s2 10.0.0.2:80 check\n+  server s9 a:80 check\n   stats auth ***\n',
+  );
+});
+
+it('pairs each new server with the removed one in the same place of the command', async () => {
+  const text = haproxy(2, (n) => `weight ${n}0`);
+  const options = '--remove s2 --remove s1 --add b:80 --name b --add a:80 --name a';
+  expect((await edit(text, options)).text).toContain('a a:80 weight 10\n  server b b:80 weight 20');
+});
+
 it('applies --limit to both of HAProxy’s rings, unless the release is stated', async () => {
   const remove = (options: string) => edit(haproxy(8), `--remove s2 ${options}`);
   const measure = async (release: string): Promise<number> => {
