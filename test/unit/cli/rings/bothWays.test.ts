@@ -57,6 +57,7 @@ describe('a request that nginx may have answered as the pool would', () => {
       site(`location /a { internal; ${PASS} } ${ROOT}`),
       withHot('/a', 404),
     ],
+    ['a header that is too long', site(ROOT), withHot('/a', 400)],
     ['an unknown module', site(`location /a { echo ok; } ${ROOT}`), withHot('/a')],
   ])('earns no “No” as %s', async (_, pool, log) => {
     const { headroom, code } = await askShares(pool, RATE, log);
@@ -98,11 +99,15 @@ it.each<[string, number, string, string?]>([
   ['a limit’s error page', 429, `error_page 503 =429 /busy.html; limit_req zone=z; ${ROOT}`],
   ['a rewrite to a URL', 302, ROOT, 'server { rewrite ^(.*)$ https://a.example$1; }'],
   ['the default limit of a body', 413, ROOT],
-  ['the default limit of a header', 400, ROOT],
 ])('takes %s for a refusal', async (_, status, server, http) => {
   const answer = await ask(site(server, http), RATE, withHot('/a', status));
   expect(answer.lines[0]).toContain('? Only if refusals');
   expect(answer.lines.at(-1)).toContain('It leaves out 600 that the proxy seems to have refused');
+});
+
+it('counts the pool’s own redirect to a slash', async () => {
+  const pool = site(`location = /a { ${PASS} } location /a/ { ${PASS} } ${ROOT}`);
+  expect((await ask(pool, RATE, withHot('/a', 301))).verdict).toBe('overloaded');
 });
 
 describe('a request that an error page can send to the pool', () => {

@@ -120,6 +120,7 @@ describe('a route that isn’t logged', () => {
   it.each([
     ['location /static/', `${ROOT} ${OFF}`],
     ['if ($is_bot)', `location / { if ($is_bot) { access_log off; } ${PASS} }`],
+    ['location = /api/status', `${ROOT} location = /api/status { access_log off; ${PASS} }`],
     ['location = /pixel', `${ROOT} location = /pixel { access_log off; ${PASS} }`],
     [
       'location /a/',
