@@ -137,7 +137,10 @@ export const PLAN_FIELD = group(
   },
 );
 
-export type PlanInput = ValueOf<typeof PLAN_FIELD>;
+export type PlanInput = ValueOf<typeof PLAN_FIELD> & {
+  /** Set if the pool has one type of server, whose size the user entered. Its addresses then have that size. */
+  readonly countsAddresses?: boolean;
+};
 export type PoolInput = PlanInput['pool'];
 export type EnsembleInput = PlanInput['ensemble'];
 export type InputOf<K extends keyof typeof POOL_USES> = NonNullable<PlanInput['uses'][K]>;

@@ -1,6 +1,7 @@
 // The pool's servers that the user already has.
 
 import * as l10n from '../../../base/l10n';
+import { sumOf } from '../../common/arithmetic';
 import { sentences } from '../../common/joinText';
 import { isProblems, type Problem, type Result } from '../../common/problem';
 import { findSmallest } from '../../common/roots';
@@ -20,16 +21,23 @@ export interface OwnedServers {
   readonly uncounted: number;
 }
 
+const SIZES = ['cores', 'memoryBytes', 'diskBytes', 'networkBytesPerSecond'] as const;
+
 /** Takes the counts that the user entered, or else the listed addresses, which are the primaries'. */
-export function countOwned({ pool }: PlanInput, order: PoolOrder | undefined): OwnedServers {
+export function countOwned(
+  { pool, countsAddresses }: PlanInput,
+  order: PoolOrder | undefined,
+): OwnedServers {
   if (!order?.chosen) return { counted: 0, uncounted: 0 };
 
   const { chosen, own } = order;
-  const entered = pool.instanceTypes.reduce((sum, { count }) => sum + count, 0);
+  const entered = sumOf(pool.instanceTypes, ({ count }) => count);
   const listed = pool.serverAddresses.length * replicaSetSize(chosen.load);
-  // An address doesn't say which of several sizes its server has.
-  const hasListedSize = chosen === own && pool.instanceTypes.length === 1;
-  const counted = chosen.type.count || (hasListedSize ? listed : 0);
+  const alike = pool.instanceTypes.filter((type) =>
+    SIZES.every((size) => type[size] === chosen.type[size]),
+  );
+  const ofSize = chosen.type.count && sumOf(alike, ({ count }) => count);
+  const counted = ofSize || (chosen === own && countsAddresses ? listed : 0);
   return { counted, uncounted: (entered || listed) - counted };
 }
 

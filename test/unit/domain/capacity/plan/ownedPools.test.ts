@@ -29,6 +29,16 @@ it('gives servers that are listed by address the verdict of servers that are cou
   );
 });
 
+it('adds up the entries of one size, and gives no verdict on addresses without a size', () => {
+  const cache = { getsPerSecond: 6_000, setsPerSecond: 600, items: 4e7, itemBytes: 1200 };
+  const headlineOf = (pool: object) => answerFor({ uses: { cache }, pool }).headline;
+  const type = { cores: 4, memoryBytes: 16 * GIB, count: 4 };
+  expect(headlineOf({ instanceTypes: [type, { ...type, name: 'newer' }] })).toContain('Your 8 ');
+  expect(
+    headlineOf({ instanceTypes: [{ cores: 4 }], serverAddresses: ['a:1', 'b:1'] }),
+  ).not.toContain('Your');
+});
+
 it('asks for the cores of the servers that the user has', () => {
   const cache = { getsPerSecond: 60_000, setsPerSecond: 6_000, items: 1e7, itemBytes: 1200 };
   const pool = { instanceTypes: [{ count: 4, memoryBytes: 8 * GIB }] };
