@@ -183,7 +183,7 @@ function formatField({ fields }: ValueFields, key: string): string | undefined {
   if (value === undefined) return l10n.t('(not set)');
 
   // A map of users, as in a `shiro.ini`, has their passwords.
-  if (/(?:^|\.)users\.[^.]+$/i.test(key)) return undefined;
+  if (/(?:^|\.)users\./i.test(key)) return undefined;
 
   // In `{"name": "DB_PASSWORD", "value": "x"}` and `["--password", "x"]`, a neighbor is the label.
   const parentOf = (name: string): string =>

@@ -109,6 +109,7 @@ it.each([
   ['a=1\ndb.password=x', 'a=1\n', ['db.password removed']],
   ['a=1\ndb.password=x', 'a=1\ndb.password=', ['db.password emptied']],
   ['[users]\nann=Zq7, admin', '[users]\nann=Zq8, admin', ['users.ann changed']],
+  ['[users]\nann.lee=a', '[users]\nann.lee=b', ['users.ann.lee changed']],
   ['{"users":{"ann":"a"}}', '{"users":{"ann":"b"}}', ['users.ann changed']],
   ['{"name":"/db/password","value":"a"}', '{"name":"/db/password","value":"b"}', ['value changed']],
   ['id: db:token\nspec:\n  value: a', 'id: db:token\nspec:\n  value: b', ['spec.value changed']],

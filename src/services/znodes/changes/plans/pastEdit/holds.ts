@@ -114,10 +114,7 @@ const holdCounters: Rule = ({ znodes }, { updates }) => {
   const lowered = updates.filter(({ path, data }) => {
     const { after, hasOnlyRisen } = znodes.get(path) ?? {};
     const [from, to] = [after?.data, data].map((value) => value && parseCounter(value));
-    if (!hasOnlyRisen || typeof from !== 'bigint' || typeof to !== 'bigint') return false;
-
-    // A setting's first edit, such as from 30 to 300, is no sign of a counter.
-    return after?.stat.version === 1 ? from - to === 1n : to < from;
+    return hasOnlyRisen && typeof from === 'bigint' && typeof to === 'bigint' && to < from;
   });
   return {
     paths: pathsOf(lowered),
