@@ -31,6 +31,7 @@ const MAX_LEADING_WORDS = 12;
 /** What grep puts before a line: the file's name, and perhaps the line's number. No address has these letters. */
 const FILE_PREFIX = /^(?=[^\s:"]{0,255}[g-z])([^\s:"]{1,255}:)(\d+:)?/i;
 
+const BLANK = /[ \t]/g;
 const SPACE = 32;
 const QUOTE = 34;
 const BACKSLASH = 92;
@@ -64,7 +65,7 @@ export class LineScanner {
     this.line = line;
     this.guesses = MAX_GUESSES;
     const { lastStart } = this;
-    if (lastStart > 0 && line.charCodeAt(lastStart - 1) === SPACE && this.scanFrom(lastStart)) {
+    if (lastStart > 0 && line.charCodeAt(lastStart - 1) <= SPACE && this.scanFrom(lastStart)) {
       return true;
     }
 
@@ -77,8 +78,9 @@ export class LineScanner {
 
       if (words === 0 && this.scanAfterFileName()) return true;
 
-      start = line.indexOf(' ', start) + 1;
-      if (start === 0) break;
+      BLANK.lastIndex = start;
+      if (!BLANK.test(line)) break;
+      start = BLANK.lastIndex;
     }
 
     return false;

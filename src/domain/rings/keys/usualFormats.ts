@@ -29,6 +29,7 @@ export const USUAL_FORMATS: readonly LogFormat[] = [
   {
     text: '[$time] "$request" $code $flags $received $sent $duration $service_time "$forwarded_for" "$http_user_agent" "$id" "$http_host" "$upstream_addr"',
     escape: 'none',
+    isOpen: true,
   },
 ];
 
