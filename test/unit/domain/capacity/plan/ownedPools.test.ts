@@ -39,6 +39,18 @@ it('adds up the entries of one size, and gives no verdict on addresses without a
   ).not.toContain('Your');
 });
 
+it('does not pass off the headroom of a smaller pool as that of the user’s servers', () => {
+  const cache = { getsPerSecond: 6_000, setsPerSecond: 600, items: 4e7, itemBytes: 1200 };
+  const pool = { instanceTypes: [{ cores: 4, memoryBytes: 16 * GIB, count: 40 }] };
+  expect(answerFor({ uses: { cache }, pool }).detail).toContain('With only those: ');
+});
+
+it('needs no cores for a file system’s servers, whose rate is that of a whole server', () => {
+  const metadata = { files: 1e8, directories: 1e7, concurrentClients: 5000 };
+  const instanceTypes = [{ count: 6, memoryBytes: 64 * GIB, requestsPerCore: 20_000 }];
+  expect(answerFor({ uses: { metadata }, pool: { instanceTypes } }).headline).toContain('Your 6 ');
+});
+
 it('asks for the cores of the servers that the user has', () => {
   const cache = { getsPerSecond: 60_000, setsPerSecond: 6_000, items: 1e7, itemBytes: 1200 };
   const pool = { instanceTypes: [{ count: 4, memoryBytes: 8 * GIB }] };

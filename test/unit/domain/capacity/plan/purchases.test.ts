@@ -78,11 +78,12 @@ describe('the servers that a user has', () => {
   });
 
   it.each([
-    [8, '10 more'],
-    [60, 'none'],
+    [2, /^\d+ more now/],
+    [8, /^\d+ more to be running by month \d+/],
+    [60, /^none/],
   ])('aren’t ordered again: with %i, order %s', (count, order) => {
     const text = poolPurchase(cacheWith(count).evaluated).join('\n');
-    expect(text).toContain(`You have ${count} of these servers, so order ${order}.`);
+    expect(text.split(`You have ${count} of these servers, so order `)[1]).toMatch(order);
     expect(text).not.toContain('| Order |');
   });
 
