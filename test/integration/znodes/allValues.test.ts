@@ -97,6 +97,9 @@ function parseLines(lines: readonly string[]): Map<string, string> {
   // The indented lines below a name are its value.
   const joined = lines
     .join('\n')
+    .replace(/ «CRLF line breaks»((?:\n {4}.*)+)/g, (_, block: string) =>
+      block.replace(/(?<=[^])(?=\n {4}|↵)/g, '\\u{d}'),
+    )
     .replace(/(?<=^\/.*:)\n {4}/gm, ' ')
     .replace(/\n {4}/g, '↵');
   const rows = joined.split(/[\n\r\u0085\u2028\u2029]/);
@@ -256,4 +259,16 @@ it('requests the next values without waiting for the first ones to be decoded', 
   // The ACLs are read in two batches, whose replies may arrive in parts.
   const trips = counter.take().filter((operations) => operations.includes('getACL'));
   expect(trips.length).toBeLessThanOrEqual(4);
+});
+
+it('shows a URL’s name decoded, and a text from Windows without escapes', async () => {
+  await kazoo.create(`/plain/${encodeURIComponent('dubbo://10.0.0.35:20880/a?b=1')}`, '', PARENTS);
+  await kazoo.create('/plain/windows', 'a=1\r\nb=2\r\n');
+  expect((await show('/plain', { disclosure: 'all' })).body()).toEqual([
+    '/plain:',
+    '/plain/dubbo://10.0.0.35:20880/a?b=1:',
+    '/plain/windows: «CRLF line breaks»',
+    '    a=1',
+    '    b=2↵',
+  ]);
 });

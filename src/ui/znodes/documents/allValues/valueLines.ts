@@ -8,6 +8,7 @@ import * as l10n from '../../../../base/l10n';
 import { bytes, formatCount } from '../../../../domain/common/numbers';
 import { displayName } from '../../../../domain/znodes/displayName';
 import type { ZPath } from '../../../../domain/znodes/path';
+import { maskUrlNames } from '../../../../domain/znodes/values/secrets';
 import { escapeDeceptive } from '../../../../domain/znodes/visibleText';
 import {
   isDisclosed,
@@ -166,22 +167,35 @@ function formatZnode({ path, value }: ListedZnode, isHidden: boolean): ValueLine
   if (known?.isHidden === isHidden) return known.lines;
 
   const name = formatPath(path);
-  const shown = formatValue(value, isHidden);
+  const isFromWindows = value.kind === 'text' && !isHidden && hasOnlyCrlf(value.text);
+  const shown = isFromWindows
+    ? formatText(value.text.replaceAll('\r\n', '\n'))
+    : formatValue(value, isHidden);
   const link = { start: 0, end: name.length, action: { kind: 'open', path } } as const;
   // A line break at the very end stays visible.
   const parts = shown.split(/↵(?!$)/);
   const isBlock = parts.length > 1 && parts.length <= MAX_VALUE_LINES;
+  const rest = isFromWindows ? `«${l10n.t('CRLF line breaks')}»` : isBlock ? '' : shown;
   const lines = [
-    { text: shown === '' || isBlock ? `${name}:` : `${name}: ${shown}`, link },
+    { text: rest === '' ? `${name}:` : `${name}: ${rest}`, link },
     ...(isBlock ? parts : []).map((part) => ({ text: INDENT + part, link: { ...link, end: 0 } })),
   ];
   formattedLines.set(value, { isHidden, lines });
   return lines;
 }
 
+/** Whether a text is shown as indented lines, all of which end in CRLF. */
+function hasOnlyCrlf(text: string): boolean {
+  const { length } = text.split(/\r\n(?!$)/);
+  return length > 1 && length <= MAX_VALUE_LINES && !/(?<!\r)\n/.test(text);
+}
+
 /** A colon with a space after it ends the path. */
 function formatPath(path: ZPath): string {
-  return displayName(path, MAX_PATH_LENGTH).replace(/(?<=:)\p{Zs}/gu, escapeCharacter);
+  return displayName(maskUrlNames(path), MAX_PATH_LENGTH).replace(
+    /(?<=:)\p{Zs}/gu,
+    escapeCharacter,
+  );
 }
 
 function formatValue(value: ListedValue, isHidden: boolean): string {
