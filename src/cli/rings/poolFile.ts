@@ -42,7 +42,7 @@ export async function savePoolFile(file: string, original: string, edited: strin
   }
 }
 
-const describeBusy = (lock: string): string =>
+const describeBusy = (lock = ''): string =>
   l10n.t(
     'nothing was saved, because another zkw is saving this file; try again, or delete {0} if none is running',
     lock,

@@ -61,16 +61,17 @@ const heldLocks = new Set<string>();
 
 /**
  * Runs a task while no other one has the lock of this file, as Git's lock files do.
- * @throws UserError with the text of `describeBusy`, which gets the lock file's path
+ * @throws UserError with the text of `describeBusy`, which gets the lock file's path unless this
+ *   process has the lock
  */
 export async function withLockFile<T>(
   path: string,
-  describeBusy: (lock: string) => string,
+  describeBusy: (lock?: string) => string,
   task: () => Promise<T>,
 ): Promise<T> {
   // No `include` with a wildcard matches a name that starts with a dot.
   const lock = join(dirname(path), `.${basename(path)}.lock`);
-  if (heldLocks.has(lock)) throw new UserError(describeBusy(lock));
+  if (heldLocks.has(lock)) throw new UserError(describeBusy());
 
   heldLocks.add(lock);
   try {

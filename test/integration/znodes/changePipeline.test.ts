@@ -202,7 +202,7 @@ describe('zkw import', () => {
     await scene.build(scene.target, { '': '', '/config': '{"ttl":30}' });
     const { stderr } = await importText(`/config: '{"ttl":30'\n`, '--overwrite', '--dry-run');
     expect(stderr).toContain(
-      `The JSON, XML or YAML in ${scene.target}/config will no longer be valid.`,
+      `The JSON, XML, YAML or PHP data in ${scene.target}/config will no longer be valid.`,
     );
   });
 

@@ -3,10 +3,17 @@ import { decodeText } from '../text';
 import { decodeValue } from './decode';
 import { limitCodecs, type Codecs } from './layers';
 import { dropDatabaseSwitches } from './locators';
-import { hasCredentials, hasUnnamedSecret, isSecretName, isSecretText } from './secrets';
+import {
+  hasCredentials,
+  hasLoginOption,
+  hasUnnamedSecret,
+  isSecretName,
+  isSecretText,
+} from './secrets';
 
 /** `isSecretText` takes quadratic time, and would take almost any longer text for a secret. */
 const MAX_SHORT_LENGTH = 1_000;
+const MAX_COMMAND_LENGTH = 300;
 /** A small compressed value can unpack to far more. */
 const MAX_UNPACKED_BYTES = 8 << 20;
 /**
@@ -17,8 +24,10 @@ const SETTING =
   /(?<![\p{L}\d_.-])([\p{L}\d_.-]{1,100})\\?["']?[ \t]{0,40}(?=[=:][ \t]{0,40}(?:["']?[^\s"'{[]|[{[]\s{0,100}[^\s}\]]|\r?\n[ \t-]))/gu;
 /** Captures the name of an XML element that has text. Solr's `uniqueKey` only names a field. */
 const ELEMENT = /<(?!uniqueKey>)([\w.:-]{1,100})>\s{0,100}(?:[^\s<]|<!\[CDATA)/g;
-/** Captures a name that only a space separates from its value, as in `requirepass x` or `--password x`. */
-const SPACED = /(?<=^|[ \t]--)([a-z][\w.-]{0,100})(?:(?<=--\S+) [^\s-]| \S+\r?$)/gim;
+/** Captures the start of a line of a few words, as in the config files of Redis, HAProxy and nginx. */
+const DIRECTIVE = /^[ \t]{0,40}([a-z][\w.-]{0,100}(?: [\w.-]{1,100})?)(?: \S{1,200}){1,3}\r?$/gim;
+/** Captures the name of an option that a space separates from its value, as in `--password x`. */
+const OPTION = /[ \t]--([a-z][\w.-]{0,100}) [^\s-]/gi;
 /** Captures the value of a field that names another, as in `"name": "DB_PASSWORD"` or `<name>`. */
 const LABEL = /(?<![a-z])(?:name|key)["']?[ \t]{0,40}[=:>]\s{0,100}["']?([\p{L}\d_.-]{1,200})/giu;
 /** A key in PEM form, a JSON Web Token, or a password in a URL or in an address for Go or Oracle. */
@@ -54,8 +63,12 @@ export function holdsSecretText(text: string): boolean {
   }
 
   const rest = dropDatabaseSwitches(text);
-  if (KEY_OR_LOGIN.test(rest) || hasUnnamedSecret(rest)) return true;
-  return [SETTING, SPACED, ELEMENT, LABEL].some((pattern) => capturesSecretName(pattern, rest));
+  if (KEY_OR_LOGIN.test(rest.replaceAll('\\/', '/')) || hasUnnamedSecret(rest)) return true;
+  if (rest.split('\n').some((line) => line.length <= MAX_COMMAND_LENGTH && hasLoginOption(line)))
+    return true;
+  return [SETTING, DIRECTIVE, OPTION, ELEMENT, LABEL].some((pattern) =>
+    capturesSecretName(pattern, rest),
+  );
 }
 
 /** Whether a secret's name is the value of a field, so that any other field may be the secret. */

@@ -9,13 +9,14 @@ import { type ParseError, parse, printParseErrorCode } from 'jsonc-parser';
 import { SaxesParser } from 'saxes';
 import { messageOf } from '../../../base/assert';
 import { isStrictJson } from '../../../base/json';
+import { encodeByteString } from '../../rings/placement/byteString';
 import { displayName } from '../displayName';
 import { guessLanguage } from '../language';
 import { baseName, type ZPath } from '../path';
 
 /** The first syntax error in a value that used to parse. */
 export interface SyntaxRegression {
-  readonly format: 'JSON' | 'XML' | 'YAML';
+  readonly format: 'JSON' | 'XML' | 'YAML' | 'PHP';
   /** One-based line number. */
   readonly line: number;
   /** The parser's message, in English, escaped for display. */
@@ -25,7 +26,7 @@ export interface SyntaxRegression {
 type SyntaxProblem = Omit<SyntaxRegression, 'format'>;
 
 /**
- * Finds the error in a value that parsed as JSON, XML or YAML before a change but no longer does.
+ * Finds the error in a value that parsed as JSON, XML, YAML or PHP's data before a change but no longer does.
  * Only structured values count: a bare number or sentence is valid JSON or YAML only by accident.
  * Never throws, and never expands entities or aliases.
  * @param path its extension, if any, helps distinguish YAML from plain text
@@ -41,7 +42,7 @@ export function findSyntaxRegression(
   const format = detectFormat(baseName(path), old);
   if (format === undefined) return undefined;
 
-  const check = { JSON: checkJson, XML: checkXml, YAML: checkYaml }[format];
+  const check = { JSON: checkJson, XML: checkXml, YAML: checkYaml, PHP: checkPhp }[format];
   // Allow comments if the old JSON already had them.
   const allowsComments = format === 'JSON' && !isStrictJson(old);
   const problem = check(stripBom(after), allowsComments);
@@ -52,6 +53,7 @@ export function findSyntaxRegression(
 function detectFormat(name: string, text: string): SyntaxRegression['format'] | undefined {
   const start = text.trimStart();
   if (start === '') return undefined;
+  if (/^(?:a:\d+:\{|[Os]:\d+:")/.test(text)) return 'PHP';
 
   const language = guessLanguage(name, text);
   if (language === 'yaml' && /\.ya?ml$/i.test(name)) return 'YAML';
@@ -111,6 +113,20 @@ function checkYaml(text: string): SyntaxProblem | undefined {
       ? { line: (error.mark?.line ?? 0) + 1, message: error.reason }
       : { line: 1, message: messageOf(error) };
   }
+}
+
+/** PHP's `serialize` puts each string's length in bytes before it, which a replacement doesn't update. */
+function checkPhp(text: string): SyntaxProblem | undefined {
+  const letters = encodeByteString(text);
+  const start = /[Os]:(\d+):"/g;
+  for (let match; (match = start.exec(letters));) {
+    start.lastIndex += Number(match[1]);
+    if (!/^"[;:]/.test(letters.slice(start.lastIndex, start.lastIndex + 2))) {
+      return { line: 1, message: 'A string doesn’t have its stated length' };
+    }
+  }
+
+  return undefined;
 }
 
 function stripBom(text: string): string {

@@ -218,11 +218,15 @@ export class UndoFiles implements UndoStore {
   }
 
   undoAlone<T>(id: string, undo: () => Promise<T>): Promise<T> {
-    const describeBusy = (lock: string): string =>
-      l10n.t(
-        'This change is already being undone. Wait for that to end, or delete {0} if no undo is running.',
-        lock,
-      );
+    const describeBusy = (lock: string | undefined): string =>
+      lock === undefined
+        ? l10n.t(
+            'This window is already undoing this change. If it has asked you, answer or clear that notification.',
+          )
+        : l10n.t(
+            'This change is already being undone. Wait for that to end, or delete {0} if no undo is running.',
+            lock,
+          );
     return withLockFile(this.fileOf(id), describeBusy, undo);
   }
 

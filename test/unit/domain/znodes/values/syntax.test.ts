@@ -10,6 +10,7 @@ describe('findSyntaxRegression', () => {
     ['/config', '{"ttl":30}', '{\n"ttl":30\n"pause":true}', 'JSON', 3, /^Comma expected$/],
     ['/config', '\ufeff{"a":1}', '\ufeff{"a":1,}', 'JSON', 1, /expected/],
     ['/config', '{"a":1}', '{"a":1} // note', 'JSON', 1, /comment/],
+    ['/php', 'a:1:{i:0;s:3:"dé";}', 'a:1:{i:0;s:3:"db-new";}', 'PHP', 1, /length/],
     ['/config', '[1]', '', 'JSON', 1, /^Value expected$/],
     ['/a.json', '{\n// note\n"a":1}', '{\n// note\n"a" 1}', 'JSON', 3, /Colon/],
     ['/solrconfig.xml', '<a><b/></a>', '<a>\n<b>\n</a>', 'XML', 3, /close tag/],

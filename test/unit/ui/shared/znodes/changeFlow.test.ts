@@ -115,7 +115,7 @@ describe('a change', () => {
     const { run, confirm } = start({ details: ['Details.'], onConfirmed }, 'yes');
     await run(await breakSyntax());
     expect(confirm.mock.lastCall?.[0].detail).toBe(
-      'Connection: Dev\nDetails.\n\nThe JSON, XML or YAML in /a will no longer be valid.\n\nYou can undo this.',
+      'Connection: Dev\nDetails.\n\nThe JSON, XML, YAML or PHP data in /a will no longer be valid.\n\nYou can undo this.',
     );
     expect(onConfirmed).toHaveBeenCalledOnce();
     expect(await race.ours.tree('/a')).toEqual(['/a={']);
