@@ -64,8 +64,10 @@ export function holdsSecretText(text: string): boolean {
 
   const rest = dropDatabaseSwitches(text);
   if (KEY_OR_LOGIN.test(rest.replaceAll('\\/', '/')) || hasUnnamedSecret(rest)) return true;
-  if (rest.split('\n').some((line) => line.length <= MAX_COMMAND_LENGTH && hasLoginOption(line)))
+  if (rest.split('\n').some((line) => line.length <= MAX_COMMAND_LENGTH && hasLoginOption(line))) {
     return true;
+  }
+
   return [SETTING, DIRECTIVE, OPTION, ELEMENT, LABEL].some((pattern) =>
     capturesSecretName(pattern, rest),
   );
