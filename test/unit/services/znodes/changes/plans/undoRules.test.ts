@@ -52,6 +52,7 @@ const CHANGES = {
     before: { ...before, acl: MASKED },
     after: { ...after, acl: acl(OURS) },
   },
+  grant: { before: { ...before, acl: acl(OURS) }, after: { ...after, acl: acl(OPEN) } },
   'change of both': { before, after: { ...newValue, acl: acl(OURS) } },
   'interrupted change': { before, after: { ...newValue, acl: acl(OPEN), interimAcl: acl(OURS) } },
 } satisfies Record<string, Omit<JournaledZnode, 'path'>>;
@@ -103,6 +104,7 @@ describe('decideUndo', () => {
     ['ACL change', 'has our ACL', 'revert acl', now('old', aclSet, OURS)],
     ['ACL change', 'has their ACL', 'changed', now('old', aclSet, THEIRS)],
     ['ACL change', 'has our ACL and their value', 'changed', now('secret', both, OURS)],
+    ['grant', 'has our ACL and their value', 'revert acl', now('secret', both, OPEN)],
     ['ACL change', 'has our ACL and was rewritten', 'changed', now('old', both, OURS)],
     ['ACL change', 'was restored with our ACL', 'revert acl', restored(OURS)],
     ['ACL change', 'was restored with their ACL', 'changed', restored(THEIRS)],
