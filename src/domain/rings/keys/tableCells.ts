@@ -46,7 +46,13 @@ const splitAtBox = (text: string): Cells =>
 
 /** Returns the first separator that splits most rows. Keys often hold `|`, so headings must show it. */
 export function findSeparator(texts: readonly string[]): string | undefined {
-  return SEPARATORS.find((separator) => {
+  // The one beside a row's first quoted cell is the table's, whatever that cell has.
+  const marks = texts.map((text) =>
+    text.startsWith('"') ? /^"[^]*?[^"](?:"")*"([^"])/.exec(text)?.[1] : /([^"])"/.exec(text)?.[1],
+  );
+  const isBesideQuotes = (separator: string): boolean =>
+    2 * marks.filter((mark) => mark === separator).length > texts.length;
+  return [...SEPARATORS.filter(isBesideQuotes), ...SEPARATORS].find((separator) => {
     const rows = texts.flatMap(splitAt(separator));
     const hasWords = rows[0]?.every((cell) => /^[a-z _]+$/i.test(cell));
     return (

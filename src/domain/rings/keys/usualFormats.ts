@@ -51,6 +51,7 @@ const JSON_NAMES = new Map([
   ['remote_addr', ['remoteaddr', 'clientip', 'remoteip', 'clientaddr', 'client']],
   ['http_host', ['httphost', 'authority']],
   ['upstream_addr', ['upstreamaddr', 'upstreamhost']],
+  ['proxy_host', ['upstreamcluster']],
   ['backend', ['backendname']],
   ['server', ['srvname']],
   ['time', ['timeiso8601', 'timelocal', 'time', 'timestamp', 'starttime', 'msec', 'ts', 'at']],
@@ -73,9 +74,9 @@ export function parseJsonLine(line: string): Record<string, unknown> | undefined
 /** Returns a field's name as `JSON_NAMES` has it. */
 export const simplifyName = (name: string): string => name.toLowerCase().replace(/[\W_]/g, '');
 
-/** Returns the line that Docker's `json-file` driver has wrapped. Other lines stay as they are. */
+/** Returns the line that Docker's `json-file` driver or Fluent Bit has wrapped. Other lines stay as they are. */
 export function unwrapDocker(line: string): string {
-  if (!line.startsWith('{"log":"')) return line;
+  if (!line.startsWith('{') || !line.includes('"log":"')) return line;
 
   const { log, stream } = parseJsonLine(line) ?? {};
   return typeof log === 'string' && stream ? log.replace(/\r?\n$/, '') : line;

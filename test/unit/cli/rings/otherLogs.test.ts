@@ -18,6 +18,19 @@ describe('HAProxy', () => {
 
   it.each<[string, string, string, (text: string) => string]>([
     ['a table', 'a.csv', 'timestamp,message\n', (text) => `1799572206211,${quote(text)}`],
+    [
+      'a table with more texts',
+      'a.csv',
+      '@timestamp,_size,@message,host\n',
+      (text) => `2027-01-10 09:53:00.123,7,${quote(`${text} "a; b"`)},lb`,
+    ],
+    [
+      'a collector’s records',
+      'a.csv',
+      'time,message\n',
+      (text) => `1799572206211,${quote(JSON.stringify({ stream: 'stdout', log: text }))}`,
+    ],
+    ['a first column', 'a.csv', '_raw,host\n', (text) => `${quote(`${text} "a; b"`)},lb`],
     ['one column', 'a.csv', 'message\n', quote],
     ['lines with tabs', 'a.log', '', (text) => `1799572206211\t2027-01-10T09:10:06Z\t${text}`],
   ])('finds the hot key in an export as %s', async (_, name, heading, wrap) => {
@@ -26,7 +39,7 @@ describe('HAProxy', () => {
       ...['ring', 'shares', '--pool', `${writeFile('pool.cfg', pool())}:web`, '--keys', log],
       ...['--requests', `${RATE}`, '--capacity', '1000'],
     ]);
-    expect(stdout).toContain('enough? No. One key alone takes 110%');
+    expect(stdout).toMatch(/enough\? No\. One key alone takes 110%.* 1,200 in all/s);
   });
 
   it('takes no failed handshake for a request', async () => {
@@ -99,7 +112,21 @@ describe('Envoy with a second cluster', () => {
 
   it('can’t tell if the lines don’t name their host', async () => {
     const log = EVEN.map((uri) => `"GET ${uri} HTTP/1.1" 200 5\n`);
-    expect((await ask(BOTH, 900, log)).lines.join(' ')).toMatch(/Can’t tell.*UPSTREAM_HOST/);
+    expect((await ask(BOTH, 900, log)).lines.join(' ')).toMatch(/Can’t tell.*UPSTREAM_CLUSTER/);
+  });
+
+  it('knows the hosts of a cluster that has no ring', async () => {
+    const pool = BOTH.replace('RING_HASH', 'CLUSTER_PROVIDED');
+    const log = [...own, ...EVEN.map((uri) => line(uri, '10.1.0.1:80'))];
+    expect((await ask(pool, 10, log)).lines.at(-1)).toContain('leaves out 600 that didn’t reach');
+  });
+
+  it('goes by a logged cluster if that has host names', async () => {
+    const json = (name: string, host: string): string =>
+      `${JSON.stringify({ path: '/a', upstream_cluster: name, upstream_host: host })}\n`;
+    const log = [json('web', '10.0.0.1:80'), ...times(600, () => json('api', '10.1.0.1:80'))];
+    const { lines } = await ask(BOTH.replace('10.1.0.1', 'api.example'), 10, log);
+    expect(lines.at(-1)).toContain('leaves out 600 that didn’t reach');
   });
 
   it('counts the requests that found no healthy host, if only the pool has a route', async () => {
