@@ -252,6 +252,16 @@ export function findWayOut(
     );
   }
 
+  const silent = name(having('unknown'));
+  if (!hasLeader(state) && silent && having('synced', 'lagging').length > 0) {
+    return byHand(
+      l10n.t(
+        'Server {0} doesn’t answer, but the others still follow a leader. Check your network, and whether your address has reached maxClientCnxns there.',
+        silent,
+      ),
+    );
+  }
+
   if (!hasLeader(state)) {
     return isResize
       ? byHand(describeManualRecovery())

@@ -25,7 +25,8 @@ const SETTING =
 /** Captures the name of an XML element that has text. Solr's `uniqueKey` only names a field. */
 const ELEMENT = /<(?!uniqueKey>)([\w.:-]{1,100})>\s{0,100}(?:[^\s<]|<!\[CDATA)/g;
 /** Captures the start of a line of a few words, as in the config files of Redis, HAProxy and nginx. */
-const DIRECTIVE = /^[ \t]{0,40}([a-z][\w.-]{0,100}(?: [\w.-]{1,100})?)(?: \S{1,200}){1,3}\r?$/gim;
+const DIRECTIVE =
+  /^[ \t]{0,40}((?:[a-z][\w.-]{0,100}[ \t]{1,40}){1,4})\S{1,200}(?: \S{1,200})?\r?$/gim;
 /** Captures the name of an option that a space separates from its value, as in `--password x`. */
 const OPTION = /[ \t]--([a-z][\w.-]{0,100}) [^\s-]/gi;
 /** Captures the value of a field that names another, as in `"name": "DB_PASSWORD"` or `<name>`. */

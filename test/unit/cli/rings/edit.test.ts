@@ -52,12 +52,16 @@ it('keeps a password out of the diff, which still applies', async () => {
   expect(applyPatch(text, stdout)).toBe(text.replace(/.*rack 1\n/, ''));
 });
 
-it('masks a password right beside the edit, because git misplaces a hunk without context', async () => {
-  const text = haproxy(2, undefined, '  stats auth admin:hunter2\n');
-  const { stdout } = await edit(text, '--add a:80 --name s9', []);
-  expect(stdout).toContain(
-    '\n   server s2 10.0.0.2:80 check\n+  server s9 a:80 check\n   stats auth ***\n',
-  );
+it.each([
+  ['stats auth admin:hunter2', 'stats ***'],
+  ['option httpchk GET /health?password=hunter2', 'option ***'],
+  ['tcp-check send AUTH\\ hunter2', 'tcp-check ***'],
+  ['# stats password: hunter2', '# ***'],
+])('masks “%s” beside the edit, since git needs a line of context', async (line, masked) => {
+  const text = haproxy(2, undefined, `  ${line}\n`).replace('s2', 'auth2');
+  const { stdout, stderr } = await edit(text, '--add a:80 --name s9', []);
+  expect(stdout).toContain(`auth2 10.0.0.2:80 check\n+  server s9 a:80 check\n   ${masked}\n`);
+  expect(stderr).toContain('use --write');
 });
 
 it('pairs each new server with the removed one in the same place of the command', async () => {

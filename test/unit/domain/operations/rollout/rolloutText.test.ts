@@ -23,6 +23,12 @@ it('reports an outage before a leader has noticed that its followers are down', 
   expect(advise('vvv', { 2: DEAD, 3: { status: 'unknown' } })).toMatch(/^First repair/);
 });
 
+it('reports no outage if the followers serve, and only their leader turns us away', () => {
+  expect(advise('vvv', { 1: { status: 'unknown' } })).toMatch(
+    /^Server 1 doesn’t answer.*maxClientCnxns/,
+  );
+});
+
 it('reports no outage if every server is out of reach', () => {
   const lost = { status: 'unknown' } as const;
   expect(advise('vvv', { 1: DEAD, 2: lost, 3: lost })).toMatch(/^No server responds.*tunnel/);
