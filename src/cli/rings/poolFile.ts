@@ -5,7 +5,7 @@ import * as l10n from '../../base/l10n';
 import { UserError } from '../../base/userError';
 import { decodeConfigFile, encodeConfigFile } from '../../domain/capacity/config/common/fileBytes';
 import { detectEncoding } from '../../domain/common/textFile';
-import { withLockFile } from '../../services/files/privateFile';
+import { withLockFile } from '../../services/files/lockFile';
 import { writeAllOrNone } from '../../services/files/restoreOnFailure';
 import { explainWriteError } from '../shared/fileError';
 import { readText } from './placementArguments';

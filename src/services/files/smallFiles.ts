@@ -25,10 +25,10 @@ const close = promisify(fs.close);
 export async function createPrivateFile(
   path: string,
   data: Uint8Array,
-  onCreated: () => void,
+  onCreated?: () => void,
 ): Promise<void> {
   const descriptor = await open(path, NEW_PRIVATE_FILE.flag, NEW_PRIVATE_FILE.mode);
-  onCreated();
+  onCreated?.();
   await writeFile(descriptor, data).finally(() => close(descriptor));
 }
 

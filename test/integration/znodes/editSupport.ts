@@ -20,6 +20,7 @@ import {
 } from '../../../src/services/znodes/changes/pipeline';
 import {
   planRestore,
+  readLaterUndos,
   type RestorePlan,
 } from '../../../src/services/znodes/changes/plans/restorePlan';
 import {
@@ -98,11 +99,9 @@ export class Editing {
 
   /** Plans the undo of a change, by default the last one, with the ACLs and refusals resolved. */
   async plan(record?: UndoRecord): Promise<ResolvedChanges & RestorePlan> {
-    const plan = await planRestore(
-      this.client,
-      record ?? (await this.lastChange()),
-      this.rateLimiter(),
-    );
+    const change = record ?? (await this.lastChange());
+    const later = await readLaterUndos(this.undo, change);
+    const plan = await planRestore(this.client, change, this.rateLimiter(), later);
     return { ...plan, ...(await resolvePlan(this.client, plan, this.rateLimiter())) };
   }
 

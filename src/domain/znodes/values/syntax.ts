@@ -9,7 +9,7 @@ import { type ParseError, parse, printParseErrorCode } from 'jsonc-parser';
 import { SaxesParser } from 'saxes';
 import { messageOf } from '../../../base/assert';
 import { isStrictJson } from '../../../base/json';
-import { encodeByteString } from '../../rings/placement/byteString';
+import { decodeLeniently, encodeUtf8 } from '../../common/textCoding';
 import { displayName } from '../displayName';
 import { guessLanguage } from '../language';
 import { baseName, type ZPath } from '../path';
@@ -117,7 +117,7 @@ function checkYaml(text: string): SyntaxProblem | undefined {
 
 /** PHP's `serialize` puts each string's length in bytes before it, which a replacement doesn't update. */
 function checkPhp(text: string): SyntaxProblem | undefined {
-  const letters = encodeByteString(text);
+  const letters = decodeLeniently('latin1', encodeUtf8(text));
   const start = /[Os]:(\d+):"/g;
   for (let match; (match = start.exec(letters));) {
     start.lastIndex += Number(match[1]);

@@ -14,7 +14,7 @@ import type { ZkClient } from '../../../zk/api/client';
 import { canonicalAddress, chrootOf } from '../../../zk/api/connectString';
 import { isForwardable, type Route, sharesServer } from '../../../zk/api/sharesServer';
 import type { ConnectionRoute } from '../../../zk/sessions';
-import { withLockFile } from '../../files/privateFile';
+import { withLockFile } from '../../files/lockFile';
 import type {
   AfterImage,
   BeforeImage,

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { withLockFile } from '../../../../src/services/files/privateFile';
+import { withLockFile } from '../../../../src/services/files/lockFile';
 
 const folder = mkdtempSync(join(tmpdir(), 'zkw-lock-'));
 afterAll(() => rmSync(folder, { recursive: true }));
