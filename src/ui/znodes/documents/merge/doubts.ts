@@ -15,7 +15,8 @@ export function hasDoubt(versions: Versions<Entries>): boolean {
     extendsLostList(base, mine, theirs) ||
     extendsLostList(base, theirs, mine) ||
     mayLoseMove(base, mine, theirs) ||
-    mayLoseMove(base, theirs, mine)
+    mayLoseMove(base, theirs, mine) ||
+    (mayHaveMovedEdited(base, mine) && mayHaveMovedEdited(base, theirs))
   );
 }
 
@@ -63,4 +64,12 @@ function mayLoseMove(base: Entries, mover: Entries, other: Entries): boolean {
     listEdited(base, other).length > 0 &&
     !isSame(listShared(base, mover), listShared(mover, base))
   );
+}
+
+/** Whether a side's new item may be a lost one, moved and edited. If both sides have one, the order is open. */
+function mayHaveMovedEdited(base: Entries, side: Entries): boolean {
+  const listOnlyIn = (a: Entries, b: Entries): string[] =>
+    listKeyless(a).flatMap(([id, entry]) => (b.has(id) ? [] : listFields(entry)));
+  const lost = new Set(listOnlyIn(base, side));
+  return listOnlyIn(side, base).some((field) => lost.has(field));
 }
