@@ -55,6 +55,13 @@ export class ShadowModel {
     this.observed.add(znode.acl);
   }
 
+  /** Forgives the loss of values that still exist, as when an undo finds a copy at a move's source. */
+  excuseCopied(): void {
+    const texts = [...this.znodes.values()].map(({ data }) => data.text);
+    const lost = this.violations.filter((it) => !texts.some((text) => it.endsWith(`: ${text}`)));
+    this.violations.splice(0, Infinity, ...lost);
+  }
+
   childrenOf(path: ZPath): ZPath[] {
     return [...this.znodes.keys()].filter((at) => parentPath(at) === path);
   }

@@ -137,6 +137,8 @@ const ACCESS_NEVER_WIDENS: readonly Rule[] = [
     operation: 'create',
     inputs: [...WITH_ACLS, 'version'],
     async check(run) {
+      // A move needs that, because it locks the other user out.
+      scene.accepts = ['force'];
       const { before } = await run({ '': '', '/secret': ['hunter2', ...SHARED] }, { '': '' });
       expect(before).toMatch(/ACL for \S*\/secret is partly hidden/);
       expect(await scene.read()).toEqual({ '': '', '/secret': ['hunter2', ...PRIVATE] });

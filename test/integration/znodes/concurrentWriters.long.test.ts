@@ -38,8 +38,8 @@ type Request = 'multi' | 'setData' | 'setACL';
  * undisturbed run.
  */
 const REQUESTS: Record<BulkWriter, Partial<Record<Request, number>>> = {
-  import: { multi: 5, setData: 12, setACL: 30 },
-  compare: { multi: 5, setData: 12, setACL: 30 },
+  import: { multi: 2, setData: 12, setACL: 30 },
+  compare: { multi: 2, setData: 12, setACL: 30 },
   history: { multi: 2, setData: 12, setACL: 30 },
   replace: { setData: 50 },
   setAcl: { setACL: 80 },

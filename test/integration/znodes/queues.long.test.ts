@@ -135,7 +135,8 @@ describe.each(['kazoo', 'Curator'] as const)(`a queue of %s (ZKW_SEED=${SEED})`,
       for (;;) {
         const preview = await zkwInProcess(['undo', address, '--dry-run']);
         if (!preview.stderr.includes(`: Deleted ${queue}\n`)) break;
-        await run(['undo', address, ...nameChange(preview)]);
+        // The killed run's last deletes have no confirmation, so they look like a worker's.
+        await run(['undo', address, '--restore-deleted', ...nameChange(preview)]);
       }
 
       await queues.put(queue, ['new']);

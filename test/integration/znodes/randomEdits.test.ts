@@ -359,6 +359,7 @@ test(
           await undoChange(entry.id, ports);
         } finally {
           shadow.isStrict = false;
+          shadow.excuseCopied();
           isDisturbed = true;
         }
 

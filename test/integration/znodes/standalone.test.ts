@@ -141,7 +141,8 @@ describe('a standalone server', () => {
     expect(changed).toBeGreaterThan(100);
     expect(changed).toBeLessThan(CHILDREN);
 
-    const { code, stderr } = await zkwUndo([at]);
+    // The last deletes have no confirmation, so they look like another client's.
+    const { code, stderr } = await zkwUndo([at, '--restore-deleted']);
     expect(code, stderr).toBe(0);
     expect(await readSubtree(kazoo, '/killed')).toEqual(before);
   }
