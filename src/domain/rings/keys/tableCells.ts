@@ -46,7 +46,7 @@ const splitAtBox = (text: string): Cells =>
 
 /** Returns the first separator that splits most rows. Keys often hold `|`, so headings must show it. */
 export function findSeparator(texts: readonly string[]): string | undefined {
-  // The one beside a row's first quoted cell is the table's, whatever that cell has.
+  // The separator next to a row's first quoted cell is the table's, even if that cell holds another.
   const marks = texts.map((text) =>
     text.startsWith('"') ? /^"[^]*?[^"](?:"")*"([^"])/.exec(text)?.[1] : /([^"])"/.exec(text)?.[1],
   );
